@@ -78,7 +78,8 @@ public final class BrokerComponent {
                         transport,
                         controllers,
                         new ThreadEnvironment(
-                                (name, e) -> LOG.error("A task of {} failed", name, e)),
+                                (name, e) -> LOG.error("A task of {} failed", name, e),
+                                transport.features()),
                         threads);
         try {
             groups = new NodeGroups(new HostedGroups(settings), node, this::ready);

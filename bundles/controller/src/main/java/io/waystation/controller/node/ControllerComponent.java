@@ -74,7 +74,9 @@ public final class ControllerComponent {
                         settings.broker_groups(),
                         Path.of(settings.data_folder()).resolve("controller"));
         ThreadEnvironment environment =
-                new ThreadEnvironment((name, e) -> LOG.error("A task of {} failed", name, e));
+                new ThreadEnvironment(
+                        (name, e) -> LOG.error("A task of {} failed", name, e),
+                        transport.features());
         node =
                 new ControllerNode(
                         options,

@@ -1,5 +1,7 @@
 package io.waystation.spi.env;
 
+import io.waystation.spi.cluster.ClusterFeatures;
+
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.random.RandomGenerator;
@@ -23,4 +25,9 @@ public interface NodeEnvironment {
      * @param tasksMax how many tasks may wait
      */
     SerialExecutor executor(String name, int tasksMax);
+
+    /** Returns the active feature level and the id of this node's cluster. */
+    default ClusterFeatures features() {
+        return ClusterFeatures.latest();
+    }
 }

@@ -1,5 +1,7 @@
 package io.waystation.spi.env;
 
+import io.waystation.spi.cluster.ClusterFeatures;
+
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
@@ -8,6 +10,7 @@ import java.util.random.RandomGenerator;
 public final class ThreadEnvironment implements NodeEnvironment {
     private final NodeClock clock = new MachineClock();
     private final BiConsumer<String, Throwable> failures;
+    private final ClusterFeatures features;
 
     /** Each call goes to the calling thread's own generator. */
     private final RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
@@ -17,7 +20,18 @@ public final class ThreadEnvironment implements NodeEnvironment {
      *     name: logs it
      */
     public ThreadEnvironment(BiConsumer<String, Throwable> failures) {
+        this(failures, ClusterFeatures.latest());
+    }
+
+    /** Creates the environment of a node whose cluster has the given features. */
+    public ThreadEnvironment(BiConsumer<String, Throwable> failures, ClusterFeatures features) {
         this.failures = failures;
+        this.features = features;
+    }
+
+    @Override
+    public ClusterFeatures features() {
+        return features;
     }
 
     @Override

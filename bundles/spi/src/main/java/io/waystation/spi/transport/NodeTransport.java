@@ -1,6 +1,7 @@
 package io.waystation.spi.transport;
 
 import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.ClusterFeatures;
 
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -33,4 +34,9 @@ public interface NodeTransport {
      * @throws io.waystation.spi.WaystationException {@code ERROR} when it is open already
      */
     NodeChannel open(String name, ChannelListener listener);
+
+    /** Returns the active feature level and the id of this node's cluster. */
+    default ClusterFeatures features() {
+        return ClusterFeatures.latest();
+    }
 }

@@ -1,5 +1,6 @@
 package io.waystation.simulation.env;
 
+import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
@@ -14,6 +15,7 @@ public final class SimulatedEnvironment implements NodeEnvironment {
     private final NodeClock clock;
     private final RandomGenerator random;
     private final List<SimulatedExecutor> executors = new ArrayList<>();
+    private ClusterFeatures features = ClusterFeatures.latest();
     private long frozenUntilNs;
 
     public SimulatedEnvironment(EventLoop loop, NodeClock clock, RandomGenerator random) {
@@ -48,5 +50,15 @@ public final class SimulatedEnvironment implements NodeEnvironment {
     /** Nothing of this node runs any more. */
     public void crash() {
         executors.forEach(SimulatedExecutor::kill);
+    }
+
+    @Override
+    public ClusterFeatures features() {
+        return features;
+    }
+
+    /** Replaces the feature level and cluster id that {@link #features()} returns. */
+    public void setFeatures(ClusterFeatures features) {
+        this.features = features;
     }
 }

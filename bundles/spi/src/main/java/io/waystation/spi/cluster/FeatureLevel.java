@@ -1,0 +1,38 @@
+package io.waystation.spi.cluster;
+
+import io.waystation.spi.Check;
+
+/**
+ * A set of storage formats and inter-node messages. A release reads every level up to {@link
+ * #LATEST}, and writes only what the active level of its cluster permits.
+ *
+ * @param number 1 or greater; greater than that of {@link #LATEST} when it describes a newer
+ *     release
+ */
+public record FeatureLevel(int number) {
+
+    /** The formats of the first release. */
+    public static final FeatureLevel V1 = new FeatureLevel(1);
+
+    /** The formats added by the second release. */
+    public static final FeatureLevel V2 = new FeatureLevel(2);
+
+    /**
+     * The highest level that this release supports. Gate features on a numbered constant instead.
+     */
+    public static final FeatureLevel LATEST = V2;
+
+    public FeatureLevel {
+        Check.input(number >= 1, "A feature level must be 1 or greater: %s", number);
+    }
+
+    /** Returns whether this level includes everything in {@code other}. */
+    public boolean isAtLeast(FeatureLevel other) {
+        return number >= other.number;
+    }
+
+    @Override
+    public String toString() {
+        return Integer.toString(number);
+    }
+}
