@@ -71,13 +71,13 @@ esac
 mkdir -p "$work"
 say "Waystation quick start"
 say "  1. builds the node with Maven $maven and $jdk"
-say "     (one to four minutes; the first time some more, because Maven downloads about 200 MB)"
+say "     (about a minute; longer the first time, because Maven downloads about 200 MB)"
 say "  2. starts it, 3. sends and receives messages, 4. shows how your own client connects"
 say "Everything it makes is below $root/installer/target; the node's data is in $home"
 say
 say "1. Building, without tests (log: $work/build.log)"
 began=$SECONDS
-if ! JAVA25_HOME=$jdk mvn -q -B -ntp package -DskipTests -pl installer,installer/quickstart -am > "$work/build.log" 2>&1; then
+if ! JAVA25_HOME=$jdk mvn -q -B -ntp package -Dquick -T1C -pl installer,installer/quickstart -am > "$work/build.log" 2>&1; then
   tail -n 30 "$work/build.log" >&2
   fail "The build failed; all of its output is in $work/build.log"
 fi

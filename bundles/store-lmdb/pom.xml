@@ -49,6 +49,9 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- Maven resolves test dependencies even in a build without test code. -->
+              <skip>false</skip>
+              <skipIfEmpty>false</skipIfEmpty>
               <includes>
                 <include>**/powercut/*</include>
               </includes>
