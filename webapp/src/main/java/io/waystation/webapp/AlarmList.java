@@ -28,7 +28,18 @@ final class AlarmList extends Div {
     }
 
     private Div line(Alarm alarm) {
-        Span what = new Span(getTranslation("alarm." + alarm.kind(), alarm.of(), alarm.value()));
+        Span what =
+                new Span(
+                        getTranslation(
+                                "alarm." + alarm.kind(),
+                                alarm.of(),
+                                alarm.value(),
+                                alarm.subject()));
+        if (!alarm.detail().isEmpty()) {
+            Div detail = new Div(alarm.detail());
+            detail.addClassName("label");
+            what.add(detail);
+        }
         Instant since = Instant.ofEpochMilli(alarm.sinceMs()).truncatedTo(ChronoUnit.SECONDS);
         Span when = new Span(getTranslation("alarm.since", since));
         when.addClassName("label");

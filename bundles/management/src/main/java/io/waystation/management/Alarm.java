@@ -1,13 +1,38 @@
 package io.waystation.management;
 
+import io.waystation.spi.alarm.ReplicaAlarm;
+
 /**
  * Something about the cluster that an operator should look at.
  *
  * @param value what is too much or too little of it, in percent, bytes, messages, hours or days; 0
  *     where there is no number
  * @param sinceMs since when this node has seen it, ms since 1970
+ * @param subject distinguishes the alarms of one kind that a replica raises; otherwise empty
+ * @param detail the replica's own description, in English; empty unless a replica raised the alarm,
+ *     in which case {@code of} is {@code group@node}
  */
-public record Alarm(Kind kind, String of, long value, long sinceMs) {
+public record Alarm(Kind kind, String of, long value, long sinceMs, String subject, String detail) {
+    /** Creates an alarm that the console has detected itself. */
+    public Alarm(Kind kind, String of, long value, long sinceMs) {
+        this(kind, of, value, sinceMs, "", "");
+    }
+
+    /** Converts an alarm that a replica ({@code group@node}) has raised. */
+    static Alarm raisedBy(String replica, ReplicaAlarm alarm, long nowMs) {
+        for (Kind kind : Kind.values()) {
+            if (kind.name().equals(alarm.kind())) {
+                return new Alarm(
+                        kind, replica, alarm.value(), nowMs, alarm.subject(), alarm.message());
+            }
+        }
+        String subject = (alarm.kind() + " " + alarm.subject()).strip();
+        return new Alarm(Kind.REPLICA, replica, alarm.value(), nowMs, subject, alarm.message());
+    }
+
+    Alarm since(long timeMs) {
+        return new Alarm(kind, of, value, timeMs, subject, detail);
+    }
 
     /** What it is. */
     public enum Kind {
@@ -21,6 +46,8 @@ public record Alarm(Kind kind, String of, long value, long sinceMs) {
         NODE_SILENT,
         /** A replica is not in sync, or far behind. */
         REPLICA_BEHIND,
+        /** A replica has raised an alarm whose kind is not listed here; the subject names it. */
+        REPLICA,
         /** A node's disk is almost full. */
         DISK,
         /** A consumer group has much left to consume. */
@@ -36,9 +63,13 @@ public record Alarm(Kind kind, String of, long value, long sinceMs) {
     }
 
     /** The same one, however much it is by now. */
-    record Cause(Kind kind, String of) {}
+    record Cause(Kind kind, String of, String subject) {
+        Cause(Kind kind, String of) {
+            this(kind, of, "");
+        }
+    }
 
     Cause cause() {
-        return new Cause(kind, of);
+        return new Cause(kind, of, subject);
     }
 }

@@ -1,19 +1,23 @@
 package io.waystation.management;
 
 import io.waystation.management.Alarm.Cause;
+import io.waystation.spi.alarm.ReplicaAlarm;
 
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The alarms that there are now. One look does not make an alarm: what is there again at the next
- * one does, so that a hand-over or a restart makes none. Any thread.
+ * one does, so that a hand-over or a restart makes none. Alarms that replicas raise count at once.
+ * Any thread.
  */
 final class AlarmBoard {
 
     private Map<Cause, Alarm> seen = Map.of();
+    private Map<Cause, Alarm> raised = Map.of();
     private long lookedMs;
 
     /**
@@ -31,11 +35,35 @@ final class AlarmBoard {
         lookedMs = nowMs;
     }
 
+    /**
+     * Replaces the alarms that replicas have raised.
+     *
+     * @param replicas the runtime information of all replicas, by broker group
+     */
+    synchronized void collect(long nowMs, Map<String, List<ReplicaFacts>> replicas) {
+        Map<Cause, Alarm> next = new HashMap<>();
+        replicas.forEach(
+                (group, ofGroup) -> {
+                    for (ReplicaFacts replica : ofGroup) {
+                        for (ReplicaAlarm each : ReplicaAlarm.listIn(replica.facts())) {
+                            Alarm alarm = Alarm.raisedBy(group + "@" + replica.node(), each, nowMs);
+                            long sinceMs = raised.getOrDefault(alarm.cause(), alarm).sinceMs();
+                            next.put(alarm.cause(), alarm.since(sinceMs));
+                        }
+                    }
+                });
+        raised = next;
+    }
+
     /** The most urgent kinds first. */
     synchronized List<Alarm> list() {
-        return seen.values().stream()
-                .filter(alarm -> alarm.sinceMs() < lookedMs)
-                .sorted(Comparator.comparing(Alarm::kind).thenComparing(Alarm::of))
+        Stream<Alarm> confirmed =
+                seen.values().stream().filter(alarm -> alarm.sinceMs() < lookedMs);
+        return Stream.concat(confirmed, raised.values().stream())
+                .sorted(
+                        Comparator.comparing(Alarm::kind)
+                                .thenComparing(Alarm::of)
+                                .thenComparing(Alarm::subject))
                 .toList();
     }
 }

@@ -92,6 +92,7 @@ final class Notifier {
         facts.put("event", event);
         facts.put("alarm", alarm.kind());
         facts.put("of", alarm.of());
+        facts.put("subject", alarm.subject());
         facts.put("value", alarm.value());
         facts.put("since", Instant.ofEpochMilli(alarm.sinceMs()).toString());
         return facts;
@@ -123,6 +124,7 @@ final class Notifier {
                                     + " has ended, or does today"
                             : "the certificate of the console of node %s ends in %d days"
                                     .formatted(of, alarm.value());
+            default -> "replica " + of + ": " + alarm.detail();
         };
     }
 }

@@ -108,6 +108,7 @@ final class Sampler implements AutoCloseable {
         }
         Map<Series, Double> values = measurements.take(nowMs, said);
         values.putAll(backlogs);
+        board.collect(nowMs, said);
         tell(nowMs, find(nowMs, said, values));
         store.add(nowMs, values);
     }

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.waystation.management.Alarm.Cause;
 import io.waystation.management.Alarm.Kind;
+import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,6 +19,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,5 +119,27 @@ final class NotifierTest {
         assertEquals(List.of(), board.list());
         board.look(4, FULL);
         assertEquals(List.of(new Alarm(Kind.DISK, "n1", 95, 3)), board.list());
+    }
+
+    @Test
+    void notifiesOfAnAlarmThatAReplicaRaises() throws Exception {
+        Map<String, String> runtime = new HashMap<>(Map.of("waystation.node", "n2"));
+        new ReplicaAlarm("PLUGIN_FAULT", "a.b", 7, "The link is\r\ndown").addTo(runtime);
+        board.collect(5, Map.of("g1", List.of(new ReplicaFacts("", runtime))));
+        board.collect(6, Map.of("g1", List.of(new ReplicaFacts("", runtime))));
+        assertEquals(
+                List.of(
+                        new Alarm(
+                                Kind.REPLICA,
+                                "g1@n2",
+                                7,
+                                5,
+                                "PLUGIN_FAULT a.b",
+                                "The link is  down")),
+                board.list());
+        assertTrue(tellOf(Map.of()).contains("begun: replica g1@n2: The link is  down"));
+
+        board.collect(7, Map.of());
+        assertTrue(tellOf(Map.of()).contains("over: replica g1@n2"));
     }
 }

@@ -46,6 +46,7 @@ final class RuntimeProcessor {
                     addStore(table);
                     addWaiting(table);
                     addReplica(table);
+                    context.engine().alarms().list().forEach(alarm -> alarm.addTo(table));
                     if (request.optionalBoolean("stateDigest", false)) {
                         addStateDigest(table);
                     }

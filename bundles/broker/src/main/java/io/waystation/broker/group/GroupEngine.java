@@ -1,6 +1,8 @@
 package io.waystation.broker.group;
 
 import io.waystation.broker.group.Refusal.Reason;
+import io.waystation.broker.group.alarm.GroupAlarms;
+import io.waystation.broker.group.retention.TrimHolds;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -263,6 +265,16 @@ public final class GroupEngine {
         return pending;
     }
 
+    /** Returns the holds that limit how far the log is trimmed. */
+    public TrimHolds trimHolds() {
+        return retention.holds();
+    }
+
+    /** Returns the alarms of this replica. */
+    public GroupAlarms alarms() {
+        return participation.alarms();
+    }
+
     // --- reading
 
     /** What is committed. Thread-safe. */
@@ -445,6 +457,7 @@ public final class GroupEngine {
             sends.refuseHeld(refusal);
             pops.stop(refusal);
             pending.stop();
+            alarms().ofMaster().clearAll();
             events.onNotMaster();
         }
 

@@ -2,6 +2,7 @@ package io.waystation.broker.group;
 
 import io.waystation.broker.group.GroupStatus.Role;
 import io.waystation.broker.group.Refusal.Reason;
+import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -36,6 +37,7 @@ final class Participation {
     private final LogEras eras;
     private final StrategyChange change;
     private final Duties duties;
+    private final GroupAlarms alarms;
 
     private volatile Role role = Role.IDLE;
     private volatile Term term = Term.NONE;
@@ -102,6 +104,11 @@ final class Participation {
         this.eras = eras;
         this.change = new StrategyChange(setup.node(), eras, executor, events, new Changing());
         this.duties = duties;
+        this.alarms = new GroupAlarms(setup.group(), environment.clock());
+    }
+
+    GroupAlarms alarms() {
+        return alarms;
     }
 
     Role role() {
@@ -154,7 +161,8 @@ final class Participation {
         if (role != Role.IDLE) {
             return;
         }
-        StrategyMailbox mailbox = new StrategyMailbox(executor, new FromStrategy());
+        StrategyMailbox mailbox =
+                new StrategyMailbox(executor, new FromStrategy(), alarms.ofStrategy());
         DecisionWatch decisions =
                 new DecisionWatch(ports.mastership(), () -> executor.execute(this::obey));
         ReplicaContext context =

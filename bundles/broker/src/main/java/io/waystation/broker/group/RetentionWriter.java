@@ -1,6 +1,7 @@
 package io.waystation.broker.group;
 
 import io.waystation.broker.group.Trimmed.Cause;
+import io.waystation.broker.group.retention.TrimHolds;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
@@ -35,6 +36,7 @@ final class RetentionWriter {
     private final BatchPipeline pipeline;
     private final NodeClock clock;
     private final TrimReport report;
+    private final TrimHolds holds = new TrimHolds();
     private GroupSetup.Retention rules = GroupSetup.Retention.FOREVER;
     private long trimmedForSpaceNs;
     private boolean hasTrimmedForSpace;
@@ -61,6 +63,10 @@ final class RetentionWriter {
         this.report = new TrimReport(events, store, clock);
     }
 
+    TrimHolds holds() {
+        return holds;
+    }
+
     /** Writes a trim if it is time for one. */
     void check(DiskUsage disk) {
         StoreStatus status = store.status();
@@ -72,7 +78,7 @@ final class RetentionWriter {
         long to = Math.max(byAge, Math.max(bySize, byDisk(status, disk)));
         if (to > status.trimmedPosition()) {
             Cause cause = to == byAge ? Cause.AGE : to == bySize ? Cause.SIZE : Cause.DISK;
-            long position = write(to);
+            long position = write(to, cause == Cause.DISK);
             if (position != NOTHING && mayHaveMessages(status.trimmedPosition(), position)) {
                 pipeline.complete(report.of(position - status.trimmedPosition(), cause));
             }
@@ -105,7 +111,7 @@ final class RetentionWriter {
 
     void trim(long position, Completion completion) {
         if (position > store.status().trimmedPosition()) {
-            long unused = write(Math.min(position, store.status().appliedPosition()));
+            long unused = write(Math.min(position, store.status().appliedPosition()), false);
         }
         pipeline.completeLater(completion);
     }
@@ -145,7 +151,11 @@ final class RetentionWriter {
      *
      * @return how far; {@link #NOTHING} when they hold it
      */
-    private long write(long to) {
+    private long write(long wanted, boolean isDiskPressure) {
+        long to = holds.limit(wanted, isDiskPressure).position();
+        if (to <= store.status().trimmedPosition()) {
+            return NOTHING;
+        }
         long position = pending.trimLimit(to, COPY_BYTES_MAX, keptBytesMax);
         boolean isHeld = position <= store.status().trimmedPosition();
         isCutShort = position < to && !isHeld;

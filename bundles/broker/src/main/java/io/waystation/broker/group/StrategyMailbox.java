@@ -1,8 +1,10 @@
 package io.waystation.broker.group;
 
+import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.replication.ReplicaListener;
 
@@ -25,6 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class StrategyMailbox implements ReplicaListener {
     private final SerialExecutor executor;
     private final Receiver receiver;
+    private final GroupAlarms.Scope alarms;
     private final AtomicLong committed = new AtomicLong();
     private final Queue<News> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isDue = new AtomicBoolean();
@@ -59,9 +62,15 @@ final class StrategyMailbox implements ReplicaListener {
         void failed(WaystationException cause);
     }
 
-    StrategyMailbox(SerialExecutor executor, Receiver receiver) {
+    StrategyMailbox(SerialExecutor executor, Receiver receiver, GroupAlarms.Scope alarms) {
         this.executor = executor;
         this.receiver = receiver;
+        this.alarms = alarms;
+    }
+
+    @Override
+    public ReplicaAlarms alarms() {
+        return isClosed ? ReplicaAlarms.NONE : alarms;
     }
 
     @Override
@@ -152,6 +161,7 @@ final class StrategyMailbox implements ReplicaListener {
     /** Delivers nothing more: the replica is closed. */
     void close() {
         isClosed = true;
+        alarms.clearAll();
     }
 
     private void wake() {

@@ -143,6 +143,23 @@ final class RetentionTest {
         assertEquals(List.of(), aging.bodies("T", 0));
     }
 
+    @Test
+    void aHoldLimitsEveryTrimUntilItIsRemoved() {
+        GroupFixture aging = new GroupFixture(new MemoryGroupStore(), true, AN_HOUR).started();
+        aging.send("T", 0, "free");
+        aging.executor.run();
+        long held = aging.store.status().appliedPosition();
+        aging.engine.trimHolds().put("a mirror", (wanted, isDiskPressure) -> held);
+        aging.send("T", 0, "held");
+        aging.engine.trim(Long.MAX_VALUE, aging.completion("trim"));
+        aging.pass(3_700_000);
+        assertEquals(List.of("held"), aging.bodies("T", 0));
+
+        aging.engine.trimHolds().remove("a mirror");
+        aging.pass(10_000);
+        assertEquals(List.of(), aging.bodies("T", 0));
+    }
+
     /** As strategies do whose replicas the controller knows. */
     private static final class Joining implements ReplicationStrategy {
         private final ReplicationStrategy single = new SingleReplicationStrategy();

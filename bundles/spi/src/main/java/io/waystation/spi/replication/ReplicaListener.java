@@ -3,6 +3,7 @@ package io.waystation.spi.replication;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.alarm.ReplicaAlarms;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
@@ -76,4 +77,9 @@ public interface ReplicaListener {
 
     /** The replica cannot go on; the group stops on this node and says why. */
     void onFailure(WaystationException cause);
+
+    /** Returns where the strategy raises alarms. They are cleared when the replica is closed. */
+    default ReplicaAlarms alarms() {
+        return ReplicaAlarms.NONE;
+    }
 }

@@ -1,0 +1,5 @@
+/** The active alarms of a replica. */
+@NullMarked
+package io.waystation.broker.group.alarm;
+
+import org.jspecify.annotations.NullMarked;

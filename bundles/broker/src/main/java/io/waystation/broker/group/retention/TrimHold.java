@@ -1,0 +1,17 @@
+package io.waystation.broker.group.retention;
+
+/** Keeps retention from deleting a part of the log that a feature still needs. */
+@FunctionalInterface
+public interface TrimHold {
+    /**
+     * Returns the first log position that must be kept. Called on the master, on the group's
+     * executor, before every trim whatever its cause, and again about every ten seconds while the
+     * trim is held. Must not block; may write log entries, for example to relocate messages.
+     *
+     * @param wantedPosition retention wants to delete everything before this position
+     * @param isDiskPressure whether the disk is short of space; if the hold stays, sends are
+     *     refused once the disk is almost full
+     * @return {@code wantedPosition} or more to allow the whole trim
+     */
+    long firstNeeded(long wantedPosition, boolean isDiskPressure);
+}

@@ -1,0 +1,47 @@
+package io.waystation.broker.group.retention;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * The {@linkplain TrimHold holds} on one replica's log. They are kept in memory, so a feature
+ * registers its hold on every replica before that replica can become master. Thread-safe.
+ */
+public final class TrimHolds {
+    private final Map<String, TrimHold> holds = new ConcurrentSkipListMap<>();
+
+    /**
+     * How far the log may be trimmed.
+     *
+     * @param holder the hold that prevents more; null if the whole trim is allowed
+     */
+    public record Limit(long position, @Nullable String holder) {}
+
+    /**
+     * Adds or replaces a hold.
+     *
+     * @param holder names it in alarms, completing the sentence "The space is held by ..."
+     */
+    public void put(String holder, TrimHold hold) {
+        holds.put(holder, hold);
+    }
+
+    /** Removes a hold if it exists. */
+    public void remove(String holder) {
+        holds.remove(holder);
+    }
+
+    /** Applies all holds to a trim. Call on the group's executor. */
+    public Limit limit(long wantedPosition, boolean isDiskPressure) {
+        Limit limit = new Limit(wantedPosition, null);
+        for (Map.Entry<String, TrimHold> hold : holds.entrySet()) {
+            long needed = hold.getValue().firstNeeded(wantedPosition, isDiskPressure);
+            if (needed < limit.position) {
+                limit = new Limit(needed, hold.getKey());
+            }
+        }
+        return limit;
+    }
+}
