@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
@@ -133,7 +134,7 @@ public final class MessageLogStorage implements LogStorage {
             if (frame.kind() == FrameKind.CONFIGURATION) {
                 configurations.add(frame);
             } else if (frame.kind() == FrameKind.RECORD) {
-                position += frame.payload().remaining();
+                position = BatchRecord.of(frame.payload()).endPosition();
             }
             made.add(frame);
         }

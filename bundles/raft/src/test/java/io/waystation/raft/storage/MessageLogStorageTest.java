@@ -13,6 +13,9 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 
 import io.waystation.raft.SmallStores;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
@@ -236,6 +239,27 @@ class MessageLogStorageTest {
         ByteBuffer record = new CommandForm().record(ByteBuffer.wrap(new byte[] {1}), 100);
         assertNull(form.record(record, 99));
         assertEquals(record, form.record(record, 100));
+    }
+
+    @Test
+    void storesAnOffsetGapAndTheRecordsAfterItInOneAppend(@TempDir Path folder) {
+        BatchBuilder builder = new BatchBuilder(128);
+        builder.begin(1L << 36, 0);
+        var unused = builder.beginEntry(EntryKind.HOLE, 1, 0);
+        builder.endEntry();
+        BatchRecord gap = builder.finish();
+        ByteBuffer next = new CommandForm().record(ByteBuffer.allocate(1), gap.endPosition());
+        LogEntry first = entry(1, 1, EntryType.ENTRY_TYPE_DATA);
+        first.setData(gap.bytes());
+        LogEntry second = entry(1, 2, EntryType.ENTRY_TYPE_DATA);
+        second.setData(next);
+        try (GroupStore store = SmallStores.open(folder)) {
+            MessageLogStorage log =
+                    new MessageLogStorage(store.log(), new StampedForm(), new StoreFrames(store));
+            append(log, first, second);
+            assertEquals(gap.bytes(), present(log.getEntry(1)).getData());
+            assertEquals(next, present(log.getEntry(2)).getData());
+        }
     }
 
     private static LogEntry present(@Nullable LogEntry entry) {

@@ -72,6 +72,7 @@ final class OneVoter implements AutoCloseable {
     private final Set<NodeId> askedToChange = ConcurrentHashMap.newKeySet();
     private volatile boolean isHoldingChanges;
     private List<NodeId> wanted;
+    private GroupCommand.@Nullable HandOver handOver;
     private final GroupName name;
     private volatile ControllerState state = ControllerState.EMPTY;
 
@@ -85,6 +86,12 @@ final class OneVoter implements AutoCloseable {
     private void lead() {
         if (!group().isSelfElected()) {
             lead(group());
+            finishHandOver();
+        }
+        List<NodeId> members =
+                group().isSelfElected() ? members().stream().sorted().toList() : wanted;
+        if (!members.isEmpty()) {
+            apply(new GroupCommand.Configure(name, members));
         }
         selfElected.forEach(
                 (node, replica) -> {
@@ -103,7 +110,45 @@ final class OneVoter implements AutoCloseable {
                 group().era());
     }
 
-    /** From now on replicas that elect by themselves are told that these are to be members. */
+    /** Permits an unclean election, until the group's next decision. */
+    void permitUnclean(NodeId candidate) {
+        thread.execute(
+                () -> apply(new GroupCommand.PermitUnclean(name, group().version(), candidate)));
+    }
+
+    /** Requests a hand-over; ignored unless the candidate is in sync. */
+    void handOver(NodeId candidate) {
+        thread.execute(() -> beginHandOver(group(), candidate));
+    }
+
+    private void beginHandOver(GroupRecord group, NodeId candidate) {
+        selfElected.values().forEach(replica -> replica.handOver(candidate));
+        Life master = lives.get(group.master());
+        if (master != null && !master.node.equals(candidate) && group.isElectable(candidate)) {
+            master.resignedVersion = group.version();
+            handOver =
+                    new GroupCommand.HandOver(
+                            name,
+                            master.node,
+                            group.term(),
+                            group.version(),
+                            candidate,
+                            master.logEnd.get());
+        }
+    }
+
+    /** As in the real controller, the candidate must first have the master's whole log. */
+    private void finishHandOver() {
+        GroupCommand.HandOver command = handOver;
+        LogEnd end = command == null ? null : ends(System.nanoTime()).get(command.candidate());
+        if (command != null && end != null && end.compareTo(command.end()) >= 0) {
+            handOver = null;
+            apply(command);
+            promise(name, leaseClockNs());
+        }
+    }
+
+    /** Sets the desired members of the group. */
     void want(List<NodeId> members) {
         thread.execute(() -> wanted = members);
     }
@@ -243,6 +288,7 @@ final class OneVoter implements AutoCloseable {
         private @Nullable MasterLease lease;
         private Term leaseTerm = Term.NONE;
         private volatile long version;
+        private volatile long resignedVersion = -1;
         private long beats;
         private long heardNs = Long.MIN_VALUE / 2;
         private volatile boolean hasLeft;
@@ -301,7 +347,7 @@ final class OneVoter implements AutoCloseable {
         @Override
         public synchronized long leaseUntilNs(Term term) {
             long until =
-                    lease != null && leaseTerm.equals(term)
+                    lease != null && leaseTerm.equals(term) && version > resignedVersion
                             ? lease.untilNs(moment())
                             : Long.MIN_VALUE;
             return until == Long.MIN_VALUE ? until : until - aheadNs.get();

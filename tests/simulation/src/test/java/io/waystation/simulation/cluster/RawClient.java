@@ -19,7 +19,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Asks one broker, whatever it is, and tries nothing again. */
@@ -61,7 +63,7 @@ final class RawClient implements AutoCloseable {
         return send(topic, body, "UNIQ_KEY" + (char) 1 + id + (char) 2);
     }
 
-    private RemotingCommand send(String topic, String body, String properties) throws Exception {
+    RemotingCommand send(String topic, String body, String properties) throws Exception {
         RemotingCommand answer =
                 call(
                         RemotingCommand.request(RequestCode.SEND_MESSAGE_V2)
@@ -88,21 +90,32 @@ final class RawClient implements AutoCloseable {
 
     /** The bodies of all messages of queue 0 from an offset on. */
     List<String> pull(String topic, long from) throws Exception {
-        List<String> bodies = new ArrayList<>();
+        return new ArrayList<>(read(topic, from).values());
+    }
+
+    /** The bodies of queue 0 by offset, from an offset on and across offset gaps. */
+    NavigableMap<Long, String> read(String topic, long from) throws Exception {
+        NavigableMap<Long, String> bodies = new TreeMap<>();
+        long offset = from;
         while (true) {
-            RemotingCommand answer = call(pullRequest(topic, from + bodies.size()));
-            if (answer.code() != ResponseCode.SUCCESS) {
-                answer.release();
-                assertTrue(ENDS.contains(answer.code()), ResponseCode.describe(answer.code()));
-                return bodies;
-            }
+            RemotingCommand answer = call(pullRequest(topic, offset));
             ByteBuffer in = ByteBuffer.wrap(answer.bodyBytes());
             answer.release();
+            assertTrue(
+                    answer.code() == ResponseCode.SUCCESS || ENDS.contains(answer.code()),
+                    ResponseCode.describe(answer.code()));
             for (int at = 0; at < in.limit(); ) {
                 StoredMessage message = new StoredMessage().wrap(in, at);
-                bodies.add(StandardCharsets.UTF_8.decode(message.body()).toString());
+                bodies.put(
+                        message.queueOffset(),
+                        StandardCharsets.UTF_8.decode(message.body()).toString());
                 at += message.totalSize();
             }
+            long next = Long.parseLong(answer.requiredText("nextBeginOffset"));
+            if (next <= offset) {
+                return bodies;
+            }
+            offset = next;
         }
     }
 

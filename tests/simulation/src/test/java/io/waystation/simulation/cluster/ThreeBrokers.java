@@ -173,10 +173,7 @@ final class ThreeBrokers implements AutoCloseable {
                         new GroupSetup.Transactions(6_000, 30_000, 15, 3_600_000)));
     }
 
-    /**
-     * Of a strategy that elects by itself: these are to be the members. Whoever is new has to be
-     * {@linkplain #start started}.
-     */
+    /** Sets the desired members. A new one has to be {@linkplain #start started}. */
     void want(List<NodeId> nodes) {
         members = nodes;
         controller.want(nodes);
@@ -197,7 +194,7 @@ final class ThreeBrokers implements AutoCloseable {
         await("other members", () -> controller.members().equals(Set.copyOf(members)));
     }
 
-    private Path folder(NodeId node) {
+    Path folder(NodeId node) {
         return folder.resolve(node.value()).resolve(GROUP.value());
     }
 
@@ -215,7 +212,7 @@ final class ThreeBrokers implements AutoCloseable {
         endLease(node, 0);
         group(node).close();
         running.remove(node);
-        Files.delete(folder(node).resolve("stopped"));
+        Files.deleteIfExists(folder(node).resolve("stopped"));
     }
 
     /** Neither other replicas nor the controller hear of it, nor it of them; clients do. */

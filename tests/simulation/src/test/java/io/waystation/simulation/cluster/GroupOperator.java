@@ -1,0 +1,136 @@
+package io.waystation.simulation.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.broker.group.GroupSetup;
+import io.waystation.controller.GroupRecord;
+import io.waystation.replication.masterslave.AsyncStrategy;
+import io.waystation.replication.masterslave.SyncStrategy;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.replication.GroupOptions;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Operator actions on {@link ThreeBrokers}. Each returns when it has taken effect. */
+final class GroupOperator {
+    private final ThreeBrokers brokers;
+    private final OneVoter controller;
+
+    GroupOperator(ThreeBrokers brokers) {
+        this.brokers = brokers;
+        this.controller = brokers.controller();
+    }
+
+    /** Starts brokers that have all three strategies and begin with {@code sync}. */
+    static ThreeBrokers startBrokers(Path directory) {
+        return new ThreeBrokers(
+                directory,
+                List.of(
+                        transport -> new SyncStrategy(),
+                        transport -> new AsyncStrategy(),
+                        ReplicatedBrokersTest::raft),
+                GroupSetup.Retention.FOREVER);
+    }
+
+    void changeStrategy(String strategy) {
+        controller.set(GroupOptions.STRATEGY, strategy);
+        brokers.await(
+                "strategy " + strategy,
+                () -> {
+                    GroupRecord group = controller.group();
+                    return strategy.equals(group.options().get(GroupOptions.STRATEGY))
+                            && group.era().isSelfElected() == strategy.equals("raft")
+                            && brokers.status(brokers.awaitSettled())
+                                            .term()
+                                            .compareTo(group.era().since())
+                                    > 0;
+                });
+    }
+
+    void electUnclean(NodeId candidate) {
+        brokers.await(
+                "the unclean election of " + candidate,
+                () -> {
+                    controller.permitUnclean(candidate);
+                    return candidate.equals(controller.group().master());
+                });
+        brokers.awaitSettled();
+    }
+
+    void handOver(NodeId candidate) {
+        brokers.await(
+                "the hand-over to " + candidate,
+                () -> {
+                    controller.handOver(candidate);
+                    return brokers.awaitSettled().equals(candidate);
+                });
+    }
+
+    void addReplica(NodeId node) {
+        List<NodeId> members = new ArrayList<>(controller.group().members());
+        members.add(node);
+        brokers.want(members);
+        brokers.start(node);
+        awaitMembers(members);
+        brokers.awaitSettled();
+    }
+
+    /** Removes a running replica and deletes its data. */
+    void removeReplica(NodeId node) throws IOException {
+        List<NodeId> members = new ArrayList<>(controller.group().members());
+        members.remove(node);
+        if (brokers.awaitSettled().equals(node)) {
+            handOver(members.getFirst());
+        }
+        brokers.want(members);
+        awaitMembers(members);
+        brokers.stop(node);
+        brokers.wipe(node);
+        brokers.awaitSettled();
+    }
+
+    private void awaitMembers(List<NodeId> members) {
+        brokers.await(
+                "members " + members,
+                () -> Set.copyOf(controller.group().members()).equals(Set.copyOf(members)));
+    }
+
+    /** Sends numbered messages to the master, retrying each until it is acknowledged. */
+    Map<Long, String> send(String topic, String prefix, int count) {
+        Map<Long, String> acknowledged = new TreeMap<>();
+        brokers.await(
+                count + " acknowledged sends",
+                () -> {
+                    try (RawClient client =
+                            new RawClient(brokers.broker(brokers.awaitSettled()).endpoint())) {
+                        while (acknowledged.size() < count) {
+                            String body = prefix + " " + acknowledged.size();
+                            RemotingCommand response = client.send(topic, body);
+                            if (response.code() != ResponseCode.SUCCESS) {
+                                return false;
+                            }
+                            acknowledged.put(RawClient.offset(response), body);
+                        }
+                        return true;
+                    }
+                });
+        return acknowledged;
+    }
+
+    /** Asserts that a replica serves these bodies at these offsets. */
+    void assertStored(NodeId node, String topic, Map<Long, String> expected) throws Exception {
+        try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
+            Map<Long, String> stored = client.read(topic, 0);
+            stored.keySet().retainAll(expected.keySet());
+            assertEquals(expected, stored, "messages on " + node);
+        }
+    }
+}
