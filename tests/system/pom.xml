@@ -17,9 +17,7 @@
     <test.jvm.flags>-XX:TieredStopAtLevel=1</test.jvm.flags>
     <!-- The server under test: waystation, or rocketmq to prove the tests on the original. -->
     <server>waystation</server>
-    <kills>5</kills>
     <seed/>
-    <hostile>1500</hostile>
     <awaitility.version>4.3.0</awaitility.version>
   </properties>
 
@@ -146,6 +144,10 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <version>${awaitility.version}</version>
@@ -167,9 +169,7 @@
           </environmentVariables>
           <systemPropertyVariables>
             <server>${server}</server>
-            <kills>${kills}</kills>
             <seed>${seed}</seed>
-            <hostile>${hostile}</hostile>
             <!-- Where the clients write their logs and their broadcasting offsets. -->
             <user.home>${project.build.directory}/client-home</user.home>
           </systemPropertyVariables>
@@ -177,22 +177,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- No broker, no node to test; -Dserver=rocketmq runs the tests on the reference all the same. -->
-      <id>no-node-yet</id>
-      <activation>
-        <property>
-          <name>!server</name>
-        </property>
-        <file>
-          <missing>${basedir}/../../bundles/broker/pom.xml</missing>
-        </file>
-      </activation>
-      <properties>
-        <skipTests>true</skipTests>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -33,7 +33,9 @@ import java.util.stream.Stream;
  * whatever of the rest their disks have kept. Needs {@code strace}, and the right to use it.
  */
 class RaftPowerCutTest {
-    private static final int IMAGES = Integer.getInteger("powercut.raft.images", 20);
+    private static final int IMAGES =
+            Integer.getInteger(
+                    "powercut.raft.images", Boolean.getBoolean("waystation.full") ? 20 : 4);
 
     /** What a few of them show depends on what the run asked of the disk. */
     private static final int IMAGES_WITH_FAULT = 100;

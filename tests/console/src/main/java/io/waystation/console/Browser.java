@@ -1,7 +1,8 @@
 package io.waystation.console;
 
+import io.waystation.system.server.Prerequisites;
+
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
 import org.openqa.selenium.JavascriptExecutor;
@@ -70,7 +71,7 @@ final class Browser implements AutoCloseable {
 
     /** Skips the test, with the reason, where there is no browser. */
     static void assumeInstalled() {
-        Assumptions.assumeTrue(
+        Prerequisites.require(
                 Files.isExecutable(CHROMIUM) && Files.isExecutable(DRIVER),
                 "no browser: "
                         + CHROMIUM

@@ -24,12 +24,7 @@ final class ConsoleCluster implements AutoCloseable {
     private static final String ENDPOINT = "role.console = ";
 
     private static final Map<String, String> SETTINGS =
-            Map.of(
-                    // So that a slow machine does not put a replica out of the set.
-                    "broker.inSyncLagMs",
-                    "60000",
-                    "zone.networks",
-                    "east@10.1.0.0/16,west@10.2.0.0/16,office@10.3.0.0/16");
+            Map.of("zone.networks", "east@10.1.0.0/16,west@10.2.0.0/16,office@10.3.0.0/16");
 
     private final ThreeNodes nodes;
 

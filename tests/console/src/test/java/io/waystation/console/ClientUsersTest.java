@@ -16,6 +16,7 @@ import io.waystation.system.client.RocketClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -27,6 +28,7 @@ import java.util.List;
 
 /** A client user from the browser, and clients with his keys and without any. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 final class ClientUsersTest {
     private static final int NO_PERMISSION = 16;
 

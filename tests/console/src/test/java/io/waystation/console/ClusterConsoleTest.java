@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -44,6 +45,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** The console of one node of three; each test goes on where the one before it has left them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("full")
 final class ClusterConsoleTest {
     private static final String TOPIC = "handed-over";
     private static final int HAND_OVERS_MAX = 5;

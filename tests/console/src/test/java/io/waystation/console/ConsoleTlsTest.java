@@ -10,6 +10,7 @@ import io.waystation.system.client.RocketClient;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,6 +99,7 @@ final class ConsoleTlsTest {
     }
 
     @Test
+    @Tag("full")
     void takesItsOwnersKeyStoreOrSaysWhichSettingIsWrong(@TempDir Path folder) throws Exception {
         Path keystore = folder.resolve("own.p12");
         Path password = Files.writeString(folder.resolve("password"), "of the owner\n");

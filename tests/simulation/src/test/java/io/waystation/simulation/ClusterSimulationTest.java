@@ -2,7 +2,6 @@ package io.waystation.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
@@ -24,7 +22,9 @@ import java.util.function.LongFunction;
  */
 class ClusterSimulationTest {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSimulationTest.class);
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 200);
+    private static final int SEEDS =
+            Integer.getInteger(
+                    "simulation.seeds", Boolean.getBoolean("waystation.full") ? 200 : 30);
     private static final GroupOptions DEGRADE =
             new GroupOptions(2, BelowMinimum.DEGRADE, GroupOptions.DEFAULT.inSyncLagMs());
 
@@ -97,17 +97,9 @@ class ClusterSimulationTest {
 
     private static List<ClusterSimulation.Report> runAll(
             String name, int seeds, LongFunction<ClusterSimulation> simulation) {
-        Long only = Long.getLong("simulation.seed");
-        long first = only == null ? 1 : only;
-        long last = only == null ? seeds : only;
-        List<ClusterSimulation.Report> reports = new ArrayList<>();
-        for (long seed = first; seed <= last; seed++) {
-            try {
-                reports.add(simulation.apply(seed).run());
-            } catch (RuntimeException e) {
-                fail(name + ", seed " + seed + " (again: -Dsimulation.seed=" + seed + ")", e);
-            }
-        }
+
+        List<ClusterSimulation.Report> reports =
+                Seeds.run(seeds, seed -> simulation.apply(seed).run());
         LOG.info(
                 "{}, {} seeds: {} commands acknowledged, {} messages committed, {} terms, {}"
                         + " versions of the set, {} revisions of the options, {} sets of voters, {}"

@@ -2,12 +2,12 @@ package io.waystation.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
@@ -16,20 +16,21 @@ import java.util.stream.IntStream;
  */
 class SimulationTest {
     private static final Logger LOG = LoggerFactory.getLogger(SimulationTest.class);
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 200);
+    private static final int SEEDS =
+            Integer.getInteger(
+                    "simulation.seeds", Boolean.getBoolean("waystation.full") ? 200 : 30);
 
     @Test
     void keepsItsPromisesOnBadDays() {
         Long only = Long.getLong("simulation.seed");
-        long first = only == null ? 1 : only;
-        long last = only == null ? SEEDS : only;
+        List<Simulation.Report> reports =
+                Seeds.run(SEEDS, seed -> new Simulation(seed, Faults.NONE).run());
         long acknowledged = 0;
         long messages = 0;
         long read = 0;
         long settled = 0;
         int[] waited = new int[3];
-        for (long seed = first; seed <= last; seed++) {
-            Simulation.Report report = run(seed);
+        for (Simulation.Report report : reports) {
             acknowledged += report.acknowledged();
             messages += report.committedMessages();
             read += report.messagesRead();
@@ -41,7 +42,7 @@ class SimulationTest {
         LOG.info(
                 "{} seeds: {} commands acknowledged, {} messages committed, {} read, {} settled; {}"
                         + " timers delivered, {} transactions committed, {} given up",
-                last - first + 1,
+                reports.size(),
                 acknowledged,
                 messages,
                 read,
@@ -57,13 +58,5 @@ class SimulationTest {
     @Test
     void makesTheSameRunFromTheSameSeed() {
         assertEquals(new Simulation(7, Faults.NONE).run(), new Simulation(7, Faults.NONE).run());
-    }
-
-    private static Simulation.Report run(long seed) {
-        try {
-            return new Simulation(seed, Faults.NONE).run();
-        } catch (RuntimeException e) {
-            return fail("seed " + seed + " (again: -Dsimulation.seed=" + seed + ")", e);
-        }
     }
 }

@@ -23,6 +23,7 @@ import io.waystation.system.server.ServerSettings;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,6 +115,7 @@ final class BackupCommandTest extends ClientTest {
     }
 
     @Test
+    @Tag("full")
     void refusesWhatWouldDoHarm() throws Exception {
         Producer producer = connect(ClientVersion.V5_5_0).producer("P-" + group);
         send(producer, 0);

@@ -50,6 +50,8 @@ abstract class ClientTest {
 
     private static final AtomicInteger NAMES = new AtomicInteger();
 
+    private static final RestartBarrier RESTARTS = new RestartBarrier();
+
     private final List<RocketClient> connected = new ArrayList<>();
     String topic = "";
     String group = "";
@@ -61,7 +63,20 @@ abstract class ClientTest {
         group = "G-" + name;
     }
 
+    @BeforeEach
+    void joinRestartBarrier() {
+        RESTARTS.testStarted();
+    }
+
     @AfterEach
+    void leaveRestartBarrier() {
+        try {
+            closeClients();
+        } finally {
+            RESTARTS.testFinished();
+        }
+    }
+
     void closeClients() {
         // All at a time: each waits for its threads.
         try (ExecutorService executor = Executors.newCachedThreadPool()) {
@@ -97,7 +112,12 @@ abstract class ClientTest {
     final void killServer() {
         server().settle();
         closeClients();
-        server().killAndRestart();
+        killServerUnderClients();
+    }
+
+    /** SIGKILL and restart while the clients stay open. */
+    final void killServerUnderClients() {
+        RESTARTS.killAndRestart(server());
     }
 
     /** Makes the topic by a first message and returns a queue that has none. */

@@ -1,7 +1,6 @@
 package io.waystation.system;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
@@ -15,11 +14,11 @@ import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.Received;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.server.MessageServer;
-import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 import java.util.HashSet;
 import java.util.List;
@@ -53,6 +52,7 @@ final class ConsumeFromWhereTest {
         }
 
         @EachClient
+        @SharesRestart
         void everyGroupBeginsAtTheFirstMessageAfterKill(ClientVersion version) {
             Set<String> old = send(connect(version).producer("P-" + group), topic, "old");
             killServer();
@@ -76,16 +76,13 @@ final class ConsumeFromWhereTest {
     @Nested
     final class Old extends ClientTest {
         private static final int FILLER_BYTES = 64 << 10;
-        private static final int FILLERS = 20;
+        private static final int FILLERS = 80;
 
         private static final OwnServer SMALL_FILES =
-                new OwnServer(ServerSettings.defaults().withSmallFiles());
+                new OwnServer(ServerSettings.defaults().withoutConsole().withSmallFiles());
 
         @Override
         MessageServer server() {
-            assumeTrue(
-                    ServerKind.chosen() == ServerKind.ROCKETMQ,
-                    "the node has no setting yet that lets messages expire so quickly");
             return SMALL_FILES.get();
         }
 
@@ -106,6 +103,7 @@ final class ConsumeFromWhereTest {
         }
 
         @EachClient
+        @Tag("full")
         void groupsBeginAsAskedAfterKill(ClientVersion version) {
             RocketClient before = connect(version);
             Producer firstProducer = before.producer("P-" + group);

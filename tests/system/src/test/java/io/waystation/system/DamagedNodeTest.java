@@ -19,6 +19,7 @@ import io.waystation.system.server.ServerSettings;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -85,6 +86,7 @@ final class DamagedNodeTest extends ClientTest {
     }
 
     @Test
+    @Tag("full")
     void servesEverythingButADamagedMessage() throws IOException {
         stop();
         Path segment = fileWith("segments", "data.mdb");
@@ -103,6 +105,7 @@ final class DamagedNodeTest extends ClientTest {
     }
 
     @Test
+    @Tag("full")
     void refusesToStartOnACutSegmentOrState() throws IOException {
         stop();
         for (String folder : List.of("segments", "state")) {

@@ -21,6 +21,7 @@ final class FilterTest extends ClientTest {
     private final Queue<String> received = new ConcurrentLinkedQueue<>();
 
     @EachClient
+    @SharesRestart
     void receivesOnlyWhatItsExpressionWants(ClientVersion version) {
         RocketClient client = connect(version);
         Producer producer = client.producer("P-" + group);
@@ -32,7 +33,7 @@ final class FilterTest extends ClientTest {
                 it -> received.add(it.body()));
         await().until(() -> received.size() >= 7);
 
-        server().killAndRestart();
+        killServerUnderClients();
         await().ignoreExceptions().until(() -> sent(producer, 20));
         send(producer, 21, 33);
         Set<String> wanted =

@@ -83,7 +83,8 @@ final class HostileInputTest extends ClientTest {
     @Test
     void harmsNobodyElse() throws Exception {
         assumeTrue(ServerKind.chosen() == ServerKind.WAYSTATION);
-        int count = Integer.getInteger("hostile", 1500);
+        int count =
+                Integer.getInteger("hostile", Boolean.getBoolean("waystation.full") ? 1500 : 300);
         System.out.println("hostile input: seed " + seed + ", connections " + count);
         int ofRound = count / ROUNDS;
         ProcessCost cost = new ProcessCost(server()::pids);

@@ -83,6 +83,7 @@ final class LitePullTest extends ClientTest {
     }
 
     @EachVersion
+    @SharesRestart
     void goesOnAtItsCommittedOffsetAfterKill(ClientVersion version) {
         QueueRef queue = emptyQueue(connect(version));
         fill(connect(version), queue, "", COUNT);

@@ -16,6 +16,7 @@ import jdk.jfr.consumer.RecordingFile;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -30,6 +31,7 @@ import java.util.List;
         named = "server",
         matches = "rocketmq",
         disabledReason = "a command of the node")
+@Tag("full")
 final class LocalClusterTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -12,6 +12,8 @@ import io.waystation.system.client.Pulled;
 import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.RocketClient;
 
+import org.junit.jupiter.api.Tag;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -59,6 +61,7 @@ final class LongPollingTest extends ClientTest {
     }
 
     @EachVersion
+    @Tag("full")
     void wakesAWaitingPullAfterKill(ClientVersion version) throws Exception {
         QueueRef queue = emptyQueue(connect(version));
         killServer();

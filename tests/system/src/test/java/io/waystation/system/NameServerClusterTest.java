@@ -19,6 +19,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import java.util.stream.IntStream;
         named = "server",
         matches = "rocketmq",
         disabledReason = "the reference's brokers register at each name server by themselves")
+@Tag("full")
 final class NameServerClusterTest {
     private static final int NODES = 3;
     private static final int QUEUES = 4;

@@ -45,6 +45,7 @@ final class NameServerTest extends ClientTest {
     }
 
     @EachVersion
+    @SharesRestart
     void tellsTheSameAfterKill(ClientVersion version) {
         topicMade(version);
         killServer();

@@ -60,7 +60,7 @@ final class OrderlyTest extends ClientTest {
         await().until(() -> received.size() >= COUNT);
         assertEquals(numbers(0, COUNT), bodies());
 
-        server().killAndRestart();
+        killServerUnderClients();
         received.clear();
         for (String body : numbers(COUNT, 2 * COUNT)) {
             await().ignoreExceptions()

@@ -93,6 +93,7 @@ final class PullConsumerTest extends ClientTest {
     }
 
     @EachVersion
+    @SharesRestart
     void readsAndCommitsAsBeforeAfterKill(ClientVersion version) {
         QueueRef queue = filledQueue(connect(version), "TagA");
         commit(readable(connect(version), queue, COUNT), queue, 11);

@@ -32,6 +32,7 @@ final class PushBroadcastingTest extends ClientTest {
     }
 
     @EachVersion
+    @SharesRestart
     void eachMemberGetsEachMessageAfterKill(ClientVersion version) {
         Set<String> sent = send(connect(version).producer("P-" + group), "before");
         killServer();

@@ -94,6 +94,7 @@ final class PushClusteringTest extends ClientTest {
     }
 
     @EachVersion
+    @SharesRestart
     void goesOnWhereTheGroupHasStoppedAfterKill(ClientVersion version) {
         RocketClient client = connect(version);
         Set<String> before = send(topicWithQueues(client), "before");
@@ -112,13 +113,14 @@ final class PushClusteringTest extends ClientTest {
     }
 
     @EachVersion
+    @SharesRestart
     void consumersGoOnByThemselvesWhenTheServerIsBackFromKill(ClientVersion version) {
         RocketClient client = connect(version);
         Producer producer = topicWithQueues(client);
         PushConsumer one = client.pushConsumer(options(), first::add);
         PushConsumer two = client.pushConsumer(options(), second::add);
         awaitShared(producer.queues(topic), one, two);
-        server().killAndRestart();
+        killServerUnderClients();
 
         Set<String> sent = new HashSet<>();
         await().ignoreExceptions().until(() -> sent.addAll(send(producer, "after")));

@@ -27,7 +27,7 @@ final class RequestReplyTest extends ClientTest {
         assertEquals("answer to 2", two.request(Outgoing.of(topic, "2"), PATIENT_MS));
         assertEquals("answer to 3", one.request(Outgoing.of(topic, "3"), PATIENT_MS));
 
-        server().killAndRestart();
+        killServerUnderClients();
         // Each that finds nobody waits for its time to be over.
         await().ignoreExceptions()
                 .until(() -> one.request(Outgoing.of(topic, "4"), AGAIN_MS).equals("answer to 4"));

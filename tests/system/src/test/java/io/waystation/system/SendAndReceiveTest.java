@@ -12,6 +12,8 @@ import io.waystation.system.client.ProducerOptions;
 import io.waystation.system.client.PushOptions;
 import io.waystation.system.client.Sent;
 
+import org.junit.jupiter.api.Tag;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +32,7 @@ final class SendAndReceiveTest extends ClientTest {
     }
 
     @EachVersion
+    @Tag("full")
     void keepsAcknowledgedMessagesThroughKill(ClientVersion version) {
         List<String> bodies = new ArrayList<>(send(version, "before"));
         killServer();
@@ -38,6 +41,7 @@ final class SendAndReceiveTest extends ClientTest {
     }
 
     @EachVersion
+    @Tag("full")
     void keepsAcknowledgedMessagesThroughStop(ClientVersion version) {
         List<String> bodies = new ArrayList<>(send(version, "before"));
         closeClients();

@@ -116,6 +116,7 @@ final class SendingTest extends ClientTest {
     }
 
     @EachVersion
+    @SharesRestart
     void keepsEveryFormThroughKillAndTakesThemAgain(ClientVersion version) {
         Set<String> sent = sendEveryForm(connect(version).producer(group), "before");
         Reading.topic(connect(version), topic, sent.size());

@@ -18,7 +18,7 @@ final class SharedServer {
     static synchronized MessageServer get() {
         MessageServer running = shared;
         if (running == null) {
-            running = ServerKind.chosen().create(ServerSettings.defaults());
+            running = ServerKind.chosen().create(ServerSettings.defaults().withoutConsole());
             running.start();
             shared = running;
         }

@@ -35,6 +35,7 @@ final class TopicCreationTest {
         }
 
         @EachClient
+        @SharesRestart
         void topicsAreMadeAndKeptAfterKill(ClientVersion version) {
             connect(version).producer(group).send(Outgoing.of(topic, "first"));
             killServer();
@@ -54,7 +55,7 @@ final class TopicCreationTest {
         private static final int NOT_FOUND_TOPIC = 10005;
 
         private static final OwnServer STRICT =
-                new OwnServer(ServerSettings.defaults().withoutAutoCreate());
+                new OwnServer(ServerSettings.defaults().withoutConsole().withoutAutoCreate());
 
         @Override
         MessageServer server() {

@@ -24,6 +24,7 @@ import io.waystation.wire.body.TopicConfig;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -47,6 +48,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
         named = "server",
         matches = "rocketmq",
         disabledReason = "the reference hides other zones for good, and has no rule for consumers")
+@Tag("full")
 final class ZonesTest {
     private static final String EAST = "east";
     private static final String WEST = "west";

@@ -30,7 +30,8 @@ import java.util.Random;
  */
 @SuppressWarnings("NullAway.Init") // JUnit sets the folder
 final class KillTest {
-    private static final int ROUNDS = Integer.getInteger("waystation.kills", 3);
+    private static final int ROUNDS =
+            Integer.getInteger("waystation.kills", Boolean.getBoolean("waystation.full") ? 3 : 1);
     private static final int QUEUES = 3;
 
     private static final Map<String, String> SMALL =

@@ -12,6 +12,7 @@ import io.waystation.store.lmdb.powercut.StraceLog;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,7 +32,8 @@ import java.util.Map;
  * missing. Needs {@code strace}, and the right to use it.
  */
 final class PowerCutTest {
-    private static final int IMAGES = Integer.getInteger("powercut.images", 500);
+    private static final int IMAGES =
+            Integer.getInteger("powercut.images", Boolean.getBoolean("waystation.full") ? 500 : 50);
 
     /** One in forty shows the rarest fault; the first that does is the last that is tried. */
     private static final int IMAGES_WITH_FAULT = 1000;
@@ -104,6 +106,7 @@ final class PowerCutTest {
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("full")
     void noticesThatASafeguardIsMissing(CutFault fault) throws IOException, InterruptedException {
         boolean isNoticed =
                 fault.isDangerous() ? isNoticedInAProcess(fault) : firstProblem(fault) != null;

@@ -1,6 +1,7 @@
 package io.waystation.system.server;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What differs between servers of a run.
@@ -52,6 +53,15 @@ public record ServerSettings(
     public ServerSettings with(List<String> newExtra) {
         return new ServerSettings(
                 autoCreateTopic, flush, shipped, smallFiles, newExtra, jvmFlags, commandPrefix);
+    }
+
+    /** Leaves out the console and its HTTP API, which shortens each start. */
+    public ServerSettings withoutConsole() {
+        return ServerKind.chosen() == ServerKind.WAYSTATION
+                ? with(
+                        Stream.concat(extra.stream(), Stream.of("node.roles=nameserver,broker"))
+                                .toList())
+                : this;
     }
 
     public ServerSettings withSmallFiles() {

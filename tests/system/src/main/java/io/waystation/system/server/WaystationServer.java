@@ -2,6 +2,7 @@ package io.waystation.system.server;
 
 import io.waystation.system.server.ServerProcess.Launch;
 
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Files;
@@ -20,6 +21,8 @@ final class WaystationServer implements MessageServer {
 
     /** Against hanging alone: one that has ended instead is seen at once. */
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
+
+    private static final Duration EXPIRY_LIMIT = Duration.ofMinutes(2);
 
     private static final Pattern READY =
             Pattern.compile(
@@ -88,9 +91,10 @@ final class WaystationServer implements MessageServer {
     @Override
     public void settle() {}
 
+    /** Waits for the size limit of {@link ServerSettings#withSmallFiles()} to take effect. */
     @Override
     public void expire(BooleanSupplier enough) {
-        throw new UnsupportedOperationException("the node has no setting yet that is that quick");
+        Awaitility.await().atMost(EXPIRY_LIMIT).until(enough::getAsBoolean);
     }
 
     @Override
@@ -143,6 +147,11 @@ final class WaystationServer implements MessageServer {
         set(command, "broker.autoCreateTopic", Boolean.toString(settings.autoCreateTopic()));
         // What was sent is read back: it must not go because others have filled this disk.
         set(command, "broker.retention.diskPercent", "100");
+        if (settings.smallFiles()) {
+            set(command, "store.segment.bytes", "1048576");
+            set(command, "store.lmdb.bytes", "262144");
+            set(command, "broker.retention.bytes", "2097152");
+        }
         for (String extra : settings.extra()) {
             command.addAll(List.of("-D", extra));
         }

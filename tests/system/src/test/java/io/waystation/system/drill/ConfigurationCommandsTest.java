@@ -17,6 +17,7 @@ import io.waystation.system.server.CommandLine.Outcome;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -32,6 +33,7 @@ import java.util.Random;
         named = "server",
         matches = "rocketmq",
         disabledReason = "commands of the node")
+@Tag("full")
 final class ConfigurationCommandsTest {
     private static final String KEY = "group.g1.minInSync";
     private static final String STRATEGY = "group.g1.strategy";
@@ -42,9 +44,7 @@ final class ConfigurationCommandsTest {
 
     /** A slow machine does not put a replica out of the set; messages go by segments. */
     private final ThreeNodes nodes =
-            new ThreeNodes(
-                    "sync",
-                    Map.of("broker.inSyncLagMs", "60000", "store.segment.bytes", "1048576"));
+            new ThreeNodes("sync", Map.of("store.segment.bytes", "1048576"));
 
     @BeforeEach
     void start() {

@@ -2,7 +2,6 @@ package io.waystation.system.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,9 +9,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.Locations;
+import io.waystation.system.server.Prerequisites;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,18 +29,27 @@ import java.util.List;
         disabledReason = "a command of the node")
 final class DrillTest {
 
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "async", "raft"})
+    void eachStrategyKeepsItsPromiseThroughAFailover(String strategy) throws Exception {
+        check(strategy, "kill", 1, false);
+    }
+
     @Test
+    @Tag("full")
     void syncLosesNothingWhenItsMasterIsKilledOrCutOff() throws Exception {
         check("sync", "kill-master,deaf,kill,cut", 4, false);
     }
 
     @Test
+    @Tag("full")
     void syncLosesNothingWhenPacketsAreDroppedBetweenItsMastersMachineAndOthers() throws Exception {
-        assumeTrue(CommandLine.canRunApart(), "this machine makes no network namespaces");
+        Prerequisites.require(CommandLine.canRunApart(), "needs ip and network namespaces");
         check("sync", "deaf,cut", 2, true);
     }
 
     @Test
+    @Tag("full")
     void raftLosesNothingWhenItsMasterIsKilled() throws Exception {
         check("raft", "kill-master,kill", 2, false);
     }
@@ -52,6 +64,9 @@ final class DrillTest {
                         "--strategy=" + strategy,
                         "--faults=" + faults,
                         "--rounds=" + rounds);
+        if (!strategy.equals("async")) {
+            assertEquals(0, report.at("/violations/lost").asLong(), report::toPrettyString);
+        }
         assertEquals(rounds, report.get("stops").size());
         for (JsonNode stop : report.get("stops")) {
             // How long it took is up to the machine, too: see docs/benchmarks.md.
@@ -70,8 +85,6 @@ final class DrillTest {
         if (!seed.isEmpty()) {
             command.addAll(List.of("--seed", seed));
         }
-        // Slow replicas leave the set, and nobody takes over from a master that is alone in it.
-        command.addAll(List.of("-D", "broker.inSyncLagMs=60000"));
         command.addAll(List.of(options));
         if (isApart) {
             command.add("--apart");
@@ -82,7 +95,6 @@ final class DrillTest {
         JsonNode report = new ObjectMapper().readTree(json.toFile());
         assertTrue(report.get("good").asBoolean(), outcome::out);
         assertTrue(report.get("acknowledged").asLong() > 0, outcome::out);
-        assertEquals(0, report.at("/violations/lost").asLong(), outcome::out);
         return report;
     }
 }

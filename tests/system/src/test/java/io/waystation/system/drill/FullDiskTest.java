@@ -14,6 +14,7 @@ import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.drill.KillDrill.Report;
 import io.waystation.system.server.MessageServer;
+import io.waystation.system.server.Prerequisites;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 import io.waystation.system.server.SmallDisk;
@@ -23,6 +24,7 @@ import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -78,7 +80,7 @@ final class FullDiskTest {
         assumeTrue(ServerKind.chosen() == ServerKind.WAYSTATION);
         folder = ServerKind.chosen().emptyFolder();
         Optional<SmallDisk> mounted = SmallDisk.over(folder, DISK_MIB);
-        assumeTrue(mounted.isPresent(), "no right to mount: unshare --mount fails");
+        Prerequisites.require(mounted.isPresent(), "no right to mount: unshare --mount fails");
         disk = mounted.get();
     }
 
@@ -117,6 +119,7 @@ final class FullDiskTest {
     }
 
     @Test
+    @Tag("full")
     void losesNothingWhenOthersFillTheDiskAndTheNodeIsKilled() {
         try (MessageServer server = start(100)) {
             KillDrill drill = new KillDrill(server, 2, () -> makeRoomOnceStarted(server));
@@ -162,6 +165,7 @@ final class FullDiskTest {
     }
 
     @Test
+    @Tag("full")
     void goesOnByItselfWhenRetentionMakesRoom() {
         try (MessageServer server = start(60);
                 RocketClient client = ClientVersion.V5_5_0.connect(server.nameServer())) {

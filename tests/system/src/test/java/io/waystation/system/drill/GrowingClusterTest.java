@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.system.server.CommandLine.Outcome;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -19,13 +20,12 @@ import java.util.Set;
         named = "server",
         matches = "rocketmq",
         disabledReason = "commands of the node")
+@Tag("full")
 final class GrowingClusterTest {
     private static final String FIRST = "n1";
     private static final List<String> OTHERS = List.of("n2", "n3");
 
-    /** A slow machine does not put a replica out of the set. */
-    private static final Map<String, String> ALONE =
-            Map.of("broker.minInSync", "1", "broker.inSyncLagMs", "60000");
+    private static final Map<String, String> ALONE = Map.of("broker.minInSync", "1");
 
     @Test
     void oneNodeBecomesThreeVotersAndCanBeMissedThen() throws Exception {

@@ -19,6 +19,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -55,7 +56,9 @@ import java.util.stream.Stream;
         disabledReason = "RocketMQ has no plugins")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class HotPluginTest {
-    private static final int REPLACEMENTS = Integer.getInteger("plugin.replacements", 3);
+    private static final int REPLACEMENTS =
+            Integer.getInteger(
+                    "plugin.replacements", Boolean.getBoolean("waystation.full") ? 3 : 1);
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String REMOVED = "T-plugin-removed";
     private static final String COMES = "Replication strategy sync is there";
@@ -153,6 +156,7 @@ final class HotPluginTest {
     }
 
     @Test
+    @Tag("full")
     void withoutItCommittedMessagesAreReadAndNothingIsWritten() throws Exception {
         try (Waystation client = Waystation.connect(ClientOptions.of(cluster.nameServers()))) {
             Producer producer =

@@ -8,6 +8,7 @@ import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -20,16 +21,17 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * kill -9 at random moments under load: 5 times, or {@code -Dkills=50}; {@code -Dseed=} repeats the
- * moments of a run.
+ * kill -9 at random moments under load: once, 5 times in the full tier, or {@code -Dkills=50};
+ * {@code -Dseed=} repeats the moments of a run.
  */
 final class KillUnderLoadTest {
 
     @Test
     void losesNothingThatWasAcknowledged() {
-        int kills = Integer.getInteger("kills", 5);
+        int kills = Integer.getInteger("kills", Boolean.getBoolean("waystation.full") ? 5 : 1);
         long seed = seed();
-        try (MessageServer server = ServerKind.chosen().create(ServerSettings.defaults())) {
+        try (MessageServer server =
+                ServerKind.chosen().create(ServerSettings.defaults().withoutConsole())) {
             server.start();
             Report report = new KillDrill(server, seed, () -> {}).run(kills);
             System.out.println(
@@ -60,8 +62,10 @@ final class KillUnderLoadTest {
 
     /** The drill itself: a server that comes back without its data must not pass it. */
     @Test
+    @Tag("full")
     void findsThatAServerHasLostItsData() {
-        try (MessageServer server = ServerKind.chosen().create(ServerSettings.defaults())) {
+        try (MessageServer server =
+                ServerKind.chosen().create(ServerSettings.defaults().withoutConsole())) {
             server.start();
             KillDrill drill = new KillDrill(server, seed(), () -> deleteData(server.folder()));
             Report report = drill.run(1);

@@ -10,6 +10,7 @@ import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -24,7 +25,8 @@ final class MessageModelTest {
 
     @Test
     void doesWhatTheModelSays() {
-        int kills = Integer.getInteger("model.kills", 2);
+        int kills =
+                Integer.getInteger("model.kills", Boolean.getBoolean("waystation.full") ? 2 : 1);
         long seed = Long.getLong("seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
         ServerSettings settings =
                 ServerSettings.defaults()
@@ -57,6 +59,7 @@ final class MessageModelTest {
     }
 
     @Test
+    @Tag("full")
     void aPromiseThatIsBrokenIsFound() {
         Promises promises = new Promises();
         promises.later("timer", 2_000);
@@ -71,6 +74,7 @@ final class MessageModelTest {
     }
 
     @Test
+    @Tag("full")
     void aReceiptThatIsNotHonouredIsFound() {
         PopModel model = new PopModel(2);
         model.popped("held", 1, 1_000, 5_000);

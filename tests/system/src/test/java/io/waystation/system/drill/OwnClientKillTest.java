@@ -20,6 +20,7 @@ import io.waystation.wire.body.MessageQueue;
 
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -34,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Our own producers through kill -9 of their node: they wait for it, and lose nothing. */
+@Tag("full")
 final class OwnClientKillTest {
     private static final String TOPIC = "T-own-kill";
     private static final int KILLS = Math.max(1, Integer.getInteger("kills", 4) / 2);
@@ -46,7 +48,8 @@ final class OwnClientKillTest {
 
     @Test
     void losesNothingThatWasAcknowledgedAndCountsWhatItSentAgain() throws Exception {
-        try (MessageServer server = ServerKind.chosen().create(ServerSettings.defaults())) {
+        try (MessageServer server =
+                ServerKind.chosen().create(ServerSettings.defaults().withoutConsole())) {
             server.start();
             try (Waystation client = Waystation.connect(ClientOptions.of(server.nameServer()))) {
                 Producer producer =

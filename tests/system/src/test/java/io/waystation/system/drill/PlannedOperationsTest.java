@@ -17,6 +17,7 @@ import io.waystation.system.server.CommandLine.Outcome;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -40,13 +41,13 @@ import java.util.concurrent.TimeUnit;
         matches = "rocketmq",
         disabledReason = "commands of the node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 final class PlannedOperationsTest {
     private static final String GROUP = ThreeNodes.GROUP;
     private static final String STRATEGY = "group.g1.strategy";
     private static final int POLL_MS = (int) TimeUnit.HOURS.toMillis(1);
 
-    /** A slow machine does not put a replica out of the set. */
-    private final ThreeNodes nodes = new ThreeNodes("sync", Map.of("broker.inSyncLagMs", "60000"));
+    private final ThreeNodes nodes = new ThreeNodes("sync", Map.of());
 
     /** Node through which the commands go. */
     private String console = "n1";

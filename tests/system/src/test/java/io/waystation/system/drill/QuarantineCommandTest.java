@@ -24,6 +24,7 @@ import io.waystation.wire.body.MessageQueue;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -50,6 +51,7 @@ import java.util.stream.Stream;
         named = "server",
         matches = "rocketmq",
         disabledReason = "commands of the node")
+@Tag("full")
 final class QuarantineCommandTest {
     private static final String TOPIC = "Divergent";
     private static final Duration LIMIT = ThreeNodes.LIMIT;

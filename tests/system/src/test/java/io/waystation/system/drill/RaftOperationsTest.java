@@ -8,6 +8,7 @@ import io.waystation.system.server.CommandLine.Outcome;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -27,6 +28,7 @@ import java.util.Map;
         matches = "rocketmq",
         disabledReason = "commands of the node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 final class RaftOperationsTest {
     private static final String GROUP = ThreeNodes.GROUP;
 

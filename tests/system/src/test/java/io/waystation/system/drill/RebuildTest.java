@@ -15,6 +15,7 @@ import io.waystation.drill.cluster.LocalCluster;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
         named = "server",
         matches = "rocketmq",
         disabledReason = "a command of the node")
+@Tag("full")
 final class RebuildTest {
     private static final String TOPIC = "Rebuilt";
     private static final Duration LIMIT = ThreeNodes.LIMIT;
@@ -55,13 +57,7 @@ final class RebuildTest {
     private final ThreeNodes nodes =
             new ThreeNodes(
                     "sync",
-                    Map.of(
-                            "store.segment.bytes",
-                            "1048576",
-                            "broker.retention.bytes",
-                            "8388608",
-                            "broker.inSyncLagMs",
-                            "60000"));
+                    Map.of("store.segment.bytes", "1048576", "broker.retention.bytes", "8388608"));
 
     @BeforeEach
     void start() {

@@ -19,6 +19,7 @@ import io.waystation.system.client.Sent;
 import io.waystation.system.server.Locations;
 import io.waystation.system.server.ServerKind;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -36,6 +37,7 @@ import java.util.Map;
         named = "server",
         matches = "rocketmq",
         disabledReason = "a cluster of nodes")
+@Tag("full")
 final class RocketClientsDrillTest {
     private static final int RATE = 400;
     private static final Duration LIMIT = Duration.ofHours(1);

@@ -19,6 +19,7 @@ import io.waystation.system.server.CommandLine.Outcome;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -37,6 +38,7 @@ import java.util.stream.IntStream;
         named = "server",
         matches = "rocketmq",
         disabledReason = "commands of the node")
+@Tag("full")
 final class UncleanElectionTest {
     private static final String TOPIC = "Given-up";
     private static final String READERS = "Readers";

@@ -85,6 +85,14 @@ public final class StraceLog {
 
     /** Whether processes can be recorded here; else why not. */
     public static String whyNot() throws InterruptedException {
+        String problem = probe();
+        if (!problem.isEmpty() && Boolean.parseBoolean(System.getenv("CI"))) {
+            throw new AssertionError("CI must run the power-cut tests: " + problem);
+        }
+        return problem;
+    }
+
+    private static String probe() throws InterruptedException {
         try {
             Process process =
                     new ProcessBuilder("strace", "-f", "-o", "/dev/null", "true")

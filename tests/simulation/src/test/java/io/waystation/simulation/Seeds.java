@@ -1,0 +1,26 @@
+package io.waystation.simulation;
+
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
+
+/** Runs the seeds of a simulation on all cores; each run stays on one thread. */
+public final class Seeds {
+    private Seeds() {}
+
+    /** Runs seeds 1 to {@code count}, or only the one that {@code -Dsimulation.seed} names. */
+    public static <R> List<R> run(int count, LongFunction<R> simulation) {
+        Long only = Long.getLong("simulation.seed");
+        LongStream seeds = only == null ? LongStream.rangeClosed(1, count) : LongStream.of(only);
+        return seeds.parallel().mapToObj(seed -> runOne(seed, simulation)).toList();
+    }
+
+    private static <R> R runOne(long seed, LongFunction<R> simulation) {
+        try {
+            return simulation.apply(seed);
+        } catch (RuntimeException | AssertionError e) {
+            throw new AssertionError(
+                    "Simulation failed; repeat it with -Dsimulation.seed=" + seed, e);
+        }
+    }
+}
