@@ -1,0 +1,211 @@
+#!/usr/bin/env bash
+# Builds the installable packages. See docs/install.md and docs/decisions/0021-packages.md.
+set -euo pipefail
+umask 022
+export LC_ALL=C.UTF-8
+
+usage() {
+  cat << 'END'
+Usage: installer/package.sh [OPTION]... [deb] [rpm] [tar]
+
+Writes the named packages (default: all), each with its own Java runtime, and an SBOM,
+third-party notices and SHA256SUMS.
+
+  --no-build         package installer/target/waystation as it is
+  --fast             light compression and no class-data archive, for development
+  --version VERSION  default: the Maven version, with -SNAPSHOT replaced by ~<commit time>
+  --output DIR       default: installer/target
+
+JAVA_HOME selects the JDK 25, MAINTAINER the "Name <address>" in the package metadata.
+END
+}
+
+fail() {
+  echo "package.sh: $1" >&2
+  exit "${2:-1}"
+}
+
+# require PROGRAM PACKAGE
+require() {
+  command -v "$1" > /dev/null || fail "$1 is not installed; install the package '$2'"
+}
+
+installer=$(cd "$(dirname "$0")" && pwd -P)
+project=$(dirname "$installer")
+sources=$installer/src/package
+built=$installer/target/waystation
+output=$installer/target
+maintainer=${MAINTAINER:-Waystation maintainers <maintainers@waystation.invalid>}
+build=true fast=false version='' formats=()
+
+parse_arguments() {
+  while (($#)); do
+    case $1 in
+      --no-build) build=false ;;
+      --fast) fast=true ;;
+      --version) version=${2:?--version needs a value} && shift ;;
+      --output) output=$(realpath -m "${2:?--output needs a directory}") && shift ;;
+      deb | rpm | tar) formats+=("$1") ;;
+      -h | --help) usage && exit ;;
+      *) fail "unknown argument '$1'; see --help" 2 ;;
+    esac
+    shift
+  done
+  ((${#formats[@]})) || formats=(deb rpm tar)
+}
+
+# dpkg and rpm both sort 1.2.0~x before 1.2.0, so a release upgrades its snapshots.
+choose_version() {
+  : "${SOURCE_DATE_EPOCH:=$(git -C "$project" log -1 --format=%ct 2> /dev/null || date +%s)}"
+  export SOURCE_DATE_EPOCH
+  if [[ -z $version ]]; then
+    version=$(sed -n 's|^  <version>\(.*\)</version>|\1|p' "$project/pom.xml")
+    version=${version/SNAPSHOT/$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M%S)}
+    version=${version//-/\~}
+  fi
+  [[ $version =~ ^[0-9][0-9A-Za-z.+~]*$ ]] ||
+    fail "invalid version '$version'; start with a digit and use letters, digits, '.', '+' and '~'" 2
+}
+
+find_tools() {
+  [[ $(uname -sm) == 'Linux x86_64' ]] || fail "packages can only be built on Linux x86-64"
+  require jq jq
+  require unzip unzip
+  [[ ${formats[*]} != *deb* ]] || require dpkg-deb dpkg
+  [[ ${formats[*]} != *rpm* ]] || require rpmbuild rpm
+  for jdk in "${JAVA_HOME:-}" /usr/lib/jvm/* /usr/lib64/jvm/* /opt/java/*; do
+    if [[ -x $jdk/bin/jlink ]] && grep -qs '^JAVA_VERSION="25[."]' "$jdk/release"; then
+      return
+    fi
+  done
+  fail "no JDK 25 found; set JAVA_HOME to one"
+}
+
+stage_tree() {
+  [[ -x $built/bin/waystation ]] || fail "$built is missing; run without --no-build"
+  mkdir "$tree"
+  # data/ and log/ are left by a node that ran in the tree; classes.jsa fits only the build's JDK.
+  tar -C "$built" -ch --hard-dereference --exclude=./data --exclude=./log --exclude=./lib/classes.jsa . |
+    tar -C "$tree" -x --no-same-owner
+  # Such a node may also have written its cluster secret to etc/.
+  rm -r "${tree:?}/etc"
+  cp -r "$project/appliance-config/etc" "$tree/etc"
+  cp -r "$project/docs/." "$tree/docs"
+  echo "$version" > "$tree/VERSION"
+}
+
+link_runtime() {
+  # All of Java SE, because plugins may use any of it; diagnostics; GBK; the console's languages.
+  local modules=java.se,jdk.unsupported,jdk.net,jdk.zipfs,jdk.naming.dns,jdk.security.auth,jdk.crypto.cryptoki
+  modules+=,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.jcmd,jdk.jdwp.agent
+  modules+=,jdk.charsets,jdk.localedata
+  "$jdk/bin/jlink" --add-modules "$modules" --include-locales=en,zh --no-header-files --no-man-pages \
+    --output "$tree/runtime" > "$work/jlink.log" || fail "jlink failed: $(cat "$work/jlink.log")"
+  find "$tree/runtime" -name '*.so' -exec chmod 644 {} +
+}
+
+# The JVM ignores a class-data archive if a jar's time differs, so the times are fixed first.
+archive_classes() {
+  normalize "$tree"
+  "$tree/runtime/bin/java" -Xshare:dump > /dev/null
+  sh "$installer/src/store-classes.sh" "$tree" "$work/classes"
+}
+
+normalize() {
+  chmod -R u+w,go-w,a+rX "$1"
+  find "$1" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
+}
+
+# stage_system ROOT: the files that the .deb and the .rpm share.
+stage_system() {
+  local root=$1 linux=$sources/linux share=$1/usr/share
+  mkdir -p "$root/usr/lib" "$share"/{bash-completion/completions,doc/waystation,man/man1}
+  cp -al "$tree" "$root/usr/lib/waystation"
+  mv "$root/usr/lib/waystation/docs" "$share/waystation"
+  ln -s ../../share/waystation "$root/usr/lib/waystation/docs"
+  ln -s ../../waystation "$share/doc/waystation/manual"
+  install -D "$linux/waystation" "$root/usr/bin/waystation"
+  install -D -t "$root/usr/lib/waystation/libexec" "$linux"/{post-install,open-console}
+  install -D -m 644 -t "$root/etc/waystation" "$tree"/etc/{jvm.options,logback.xml}
+  install -D -m 644 -t "$share/applications" "$linux/waystation.desktop"
+  gzip -9n < "$linux/waystation.1" > "$share/man/man1/waystation.1.gz"
+  "$tree/bin/waystation" completion | sed '1{/^#!/d}' > "$share/bash-completion/completions/waystation"
+}
+
+package_deb() {
+  local root=$work/deb file=waystation_${version}_amd64.deb compression=(-Zxz -z2)
+  ! $fast || compression=(-Zgzip -z1)
+  stage_system "$root"
+  install -D -m 644 -t "$root/lib/systemd/system" "$sources/linux/waystation.service"
+  install -D -m 644 "$sources/deb/lintian-overrides" "$root/usr/share/lintian/overrides/waystation"
+  install -m 644 -t "$root/usr/share/doc/waystation" "$sources/deb/copyright"
+  printf 'waystation (%s) stable; urgency=medium\n\n  * Waystation %s.\n\n -- %s  %s\n' \
+    "$version" "$version" "$maintainer" "$(date -uR -d "@$SOURCE_DATE_EPOCH")" |
+    gzip -9n > "$root/usr/share/doc/waystation/changelog.gz"
+  install -D -t "$root/DEBIAN" "$sources"/deb/{postinst,prerm,postrm}
+  (
+    cd "$root"
+    cat "$sources/deb/control" - > DEBIAN/control << END
+Version: $version
+Maintainer: $maintainer
+Installed-Size: $(du -sk . | cut -f1)
+END
+    find etc -type f -printf '/%p\n' | sort > DEBIAN/conffiles
+    find lib usr -type f -print0 | sort -z | xargs -0 md5sum > DEBIAN/md5sums
+  )
+  normalize "$root"
+  dpkg-deb --root-owner-group "${compression[@]}" --build "$root" "$results/$file" > /dev/null
+}
+
+package_rpm() {
+  local root=$work/rpm payload=w2T.xzdio
+  ! $fast || payload=w1.gzdio
+  stage_system "$root"
+  install -D -m 644 -t "$root/usr/lib/systemd/system" "$sources/linux/waystation.service"
+  normalize "$root"
+  rpmbuild -bb --quiet --define "_topdir $work/rpmbuild" --define "_rpmdir $results" \
+    --define "_dbpath $work/rpmdb" --define "_binary_payload $payload" --define "staged $root" \
+    --define "package_version $version" --define "packager $maintainer" "$sources/rpm/waystation.spec"
+}
+
+package_tar() {
+  local level=6
+  ! $fast || level=1
+  normalize "$tree"
+  tar -C "$work" -c --sort=name --owner=0 --group=0 --numeric-owner "waystation-$version" |
+    gzip -n "-$level" > "$results/waystation-$version-linux-x86_64.tar.gz"
+}
+
+publish() {
+  local files file
+  cp "$tree/docs/sbom.cdx.json" "$results/waystation-$version.cdx.json"
+  cp "$tree/docs/THIRD-PARTY-NOTICES.txt" "$results"
+  cd "$results"
+  files=(*)
+  sha256sum "${files[@]}" > SHA256SUMS
+  mkdir -p "$output"
+  for file in *; do
+    mv "$file" "$output"
+    echo "$output/$file"
+  done
+}
+
+parse_arguments "$@"
+choose_version
+find_tools
+! $build || (cd "$project" && mvn -B -ntp -q clean package -DskipTests -pl installer -am)
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+tree=$work/waystation-$version
+results=$work/results
+mkdir "$results"
+
+stage_tree
+link_runtime
+"$sources/inventory.sh" "$project" "$tree" "$work/inventory"
+$fast || archive_classes
+for format in "${formats[@]}"; do
+  "package_$format"
+done
+publish
