@@ -14,6 +14,8 @@ import io.waystation.management.Period;
 import io.waystation.management.Republished;
 import io.waystation.management.Setting;
 import io.waystation.management.Topic;
+import io.waystation.webapp.api.JsonBody;
+import io.waystation.webapp.api.NodeSetupApi;
 
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -21,7 +23,6 @@ import jakarta.servlet.http.HttpServletResponse;
 
 import org.jspecify.annotations.Nullable;
 
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -44,7 +45,6 @@ final class ApiServlet extends HttpServlet {
 
     private static final long serialVersionUID = 1;
 
-    private static final int BODY_BYTES_MAX = 4 << 20;
     private static final String BEARER = "Bearer ";
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -120,25 +120,19 @@ final class ApiServlet extends HttpServlet {
                             .brokerGroups()
                             .previewHandOver(name, parameter(request, "to"));
             case "POST broker-groups/{name}/hand-over" ->
-                    operator(request)
-                            .brokerGroups()
-                            .handOver(name, body(request).path("to").asString(""));
+                    operator(request).brokerGroups().handOver(name, body(request).text("to"));
             case "GET broker-groups/{name}/unclean-election" ->
                     operator(request)
                             .brokerGroups()
                             .previewUncleanElection(name, parameter(request, "node"));
             case "POST broker-groups/{name}/unclean-election" ->
-                    operator(request)
-                            .brokerGroups()
-                            .electUnclean(name, body(request).path("node").asString(""));
+                    operator(request).brokerGroups().electUnclean(name, body(request).text("node"));
             case "GET broker-groups/{name}/add-replica" ->
                     operator(request)
                             .brokerGroups()
                             .previewAddReplica(name, parameter(request, "node"));
             case "POST broker-groups/{name}/add-replica" ->
-                    operator(request)
-                            .brokerGroups()
-                            .addReplica(name, body(request).path("node").asString(""));
+                    operator(request).brokerGroups().addReplica(name, body(request).text("node"));
             case "GET broker-groups/{name}/remove-replica" ->
                     operator(request)
                             .brokerGroups()
@@ -146,12 +140,15 @@ final class ApiServlet extends HttpServlet {
             case "POST broker-groups/{name}/remove-replica" ->
                     operator(request)
                             .brokerGroups()
-                            .removeReplica(name, body(request).path("node").asString(""));
+                            .removeReplica(name, body(request).text("node"));
             case "GET configuration" -> operator(request).configuration().state();
             case "GET configuration/{name}" ->
                     ConfigurationApi.get(operator(request).configuration(), name);
             case "POST configuration", "POST configuration/{name}" ->
                     ConfigurationApi.post(operator(request).configuration(), name, body(request));
+            case "POST node-setup" -> NodeSetupApi.post(operator(request).setup(), body(request));
+            case "GET node-setup" -> NodeSetupApi.get(operator(request).setup());
+            case "POST invitations" -> Map.of("invitation", operator(request).setup().invite());
             case "GET nodes" -> operator(request).nodes().list();
             case "GET balance" -> operator(request).nodes().previewBalance();
             case "POST balance" -> handedOver(operator(request).nodes()::balance);
@@ -194,7 +191,7 @@ final class ApiServlet extends HttpServlet {
                                                     Reason.NOT_FOUND, "no topic " + name));
             case "POST topics" -> create(operator(request), body(request));
             case "POST topics/{name}/local-first" ->
-                    operator(request).topics().localFirst(name, isOn(body(request)));
+                    operator(request).topics().localFirst(name, body(request).flag("on"));
             case "GET spread" ->
                     operator(request).topics().previewSpread(groups(parameter(request, "groups")));
             case "GET topics/{name}/spread" ->
@@ -202,9 +199,7 @@ final class ApiServlet extends HttpServlet {
                             .topics()
                             .previewSpread(name, groups(parameter(request, "groups")));
             case "POST topics/{name}/spread" ->
-                    operator(request)
-                            .topics()
-                            .spread(name, groups(body(request).path("groups").asString("")));
+                    operator(request).topics().spread(name, groups(body(request).text("groups")));
             case "DELETE topics/{name}" -> nothing(() -> operator(request).topics().delete(name));
             case "GET zone-traffic" -> operator(request).topics().zoneTraffic();
             case "GET groups" -> operator(request).groups().list();
@@ -221,7 +216,8 @@ final class ApiServlet extends HttpServlet {
                     nothing(() -> operator(request).clientUsers().remove(name));
             case "GET access-control" -> operator(request).clientUsers().accessControl();
             case "POST access-control" ->
-                    ClientUsersApi.control(operator(request).clientUsers(), isOn(body(request)));
+                    ClientUsersApi.control(
+                            operator(request).clientUsers(), body(request).flag("on"));
             case "GET plugins" -> operator(request).plugins().list();
             case "GET audit" -> operator(request).audit().list("", Long.MAX_VALUE, 0, 100);
             default -> throw new ManagementException(Reason.NOT_FOUND, "the API has no such path");
@@ -258,37 +254,28 @@ final class ApiServlet extends HttpServlet {
         return operator.nodes().list().stream().filter(each -> each.id().equals(node)).toList();
     }
 
-    private static List<BackupRun> backUp(Operator operator, JsonNode body) {
-        return operator.backups()
-                .create(body.path("group").asString(Backups.ALL), body.path("to").asString(""));
+    private static List<BackupRun> backUp(Operator operator, JsonBody body) {
+        return operator.backups().create(body.text("group", Backups.ALL), body.text("to"));
     }
 
-    private static @Nullable Object backups(Operator operator, String what, JsonNode body) {
-        String folder = body.path("folder").asString("");
+    private static @Nullable Object backups(Operator operator, String what, JsonBody body) {
+        String folder = body.text("folder");
         return switch (what) {
             case "check" -> operator.backups().check(folder);
-            case "restore" ->
-                    nothing(
-                            () ->
-                                    operator.backups()
-                                            .restore(folder, body.path("group").asString("")));
+            case "restore" -> nothing(() -> operator.backups().restore(folder, body.text("group")));
             default -> throw new ManagementException(Reason.NOT_FOUND, "the API has no such path");
         };
     }
 
-    private static Republished republish(Operator operator, String id, JsonNode body) {
+    private static Republished republish(Operator operator, String id, JsonBody body) {
+        body.allowOnly("from", "preview");
         return operator.quarantines()
-                .republish(id, body.path("from").asLong(0), body.path("preview").asBoolean(false));
+                .republish(id, body.longValue("from", 0), body.flag("preview", false));
     }
 
-    private static Map<Setting, String> change(ClusterSettings settings, JsonNode body) {
+    private static Map<Setting, String> change(ClusterSettings settings, JsonBody body) {
         Map<Setting, String> wanted = new EnumMap<>(Setting.class);
-        body.properties()
-                .forEach(
-                        field ->
-                                wanted.put(
-                                        choice(Setting.values(), field.getKey()),
-                                        field.getValue().asString("")));
+        body.texts().forEach((name, value) -> wanted.put(choice(Setting.values(), name), value));
         settings.change(settings.read(), wanted);
         return settings.read();
     }
@@ -318,12 +305,12 @@ final class ApiServlet extends HttpServlet {
     }
 
     private Object setUp(HttpServletRequest request) throws IOException {
-        JsonNode body = body(request);
+        JsonBody body = body(request);
         return session(
                 management.setUp(
-                        body.path("code").asString(""),
-                        body.path("name").asString(""),
-                        body.path("password").asString(""),
+                        body.text("code"),
+                        body.text("name"),
+                        body.text("password"),
                         request.getRemoteAddr()));
     }
 
@@ -332,15 +319,12 @@ final class ApiServlet extends HttpServlet {
     }
 
     private Object signIn(HttpServletRequest request) throws IOException {
-        JsonNode body = body(request);
+        JsonBody body = body(request);
         String from = request.getRemoteAddr();
         return session(
                 body.has("localKey")
-                        ? management.signInLocally(body.path("localKey").asString(""), from)
-                        : management.signIn(
-                                body.path("name").asString(""),
-                                body.path("password").asString(""),
-                                from));
+                        ? management.signInLocally(body.text("localKey"), from)
+                        : management.signIn(body.text("name"), body.text("password"), from));
     }
 
     private Operator operator(HttpServletRequest request) {
@@ -354,31 +338,22 @@ final class ApiServlet extends HttpServlet {
                 : header.substring(BEARER.length()).strip();
     }
 
-    private static Topic create(Operator operator, JsonNode body) {
-        int queues = body.path("queues").asInt(8);
-        Topic topic =
-                new Topic(body.path("name").asString(""), queues, queues, true, true, false, false);
+    private static Topic create(Operator operator, JsonBody body) {
+        int queues = body.intValue("queues", 8);
+        Topic topic = new Topic(body.text("name"), queues, queues, true, true, false, false);
         operator.topics().create(topic);
         return topic;
     }
 
-    private static boolean isOn(JsonNode body) {
-        JsonNode on = body.path("on");
-        if (!on.isBoolean()) {
-            throw new ManagementException(Reason.INVALID, "\"on\" is true or false");
-        }
-        return on.asBoolean();
-    }
-
-    private static Map<String, String> send(Operator operator, String topic, JsonNode body) {
-        String key = body.path("key").asString("");
+    private static Map<String, String> send(Operator operator, String topic, JsonBody body) {
+        String key = body.text("key");
         MessageDraft message =
                 new MessageDraft(
                         topic,
-                        body.path("tag").asString(""),
+                        body.text("tag"),
                         key.isEmpty() ? List.of() : List.of(key),
                         Map.of(),
-                        body.path("body").asString(""));
+                        body.text("body"));
         return Map.of("id", operator.messages().send(message));
     }
 
@@ -390,16 +365,8 @@ final class ApiServlet extends HttpServlet {
         return value;
     }
 
-    private static JsonNode body(HttpServletRequest request) throws IOException {
-        byte[] bytes = request.getInputStream().readNBytes(BODY_BYTES_MAX + 1);
-        if (bytes.length > BODY_BYTES_MAX) {
-            throw new ManagementException(Reason.INVALID, "the request is larger than 4 MiB");
-        }
-        try {
-            return JSON.readTree(bytes);
-        } catch (JacksonException e) {
-            throw new ManagementException(Reason.INVALID, "the request is no JSON");
-        }
+    private static JsonBody body(HttpServletRequest request) throws IOException {
+        return JsonBody.read(request.getInputStream());
     }
 
     private static JsonNode description() throws IOException {

@@ -5,8 +5,7 @@ import io.waystation.management.ClientUser;
 import io.waystation.management.ClientUsers;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-
-import tools.jackson.databind.JsonNode;
+import io.waystation.webapp.api.JsonBody;
 
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,18 +16,15 @@ final class ClientUsersApi {
     private ClientUsersApi() {}
 
     /** The keys: this answer alone has the secret one. */
-    static Map<String, String> add(ClientUsers users, JsonNode body) {
+    static Map<String, String> add(ClientUsers users, JsonBody body) {
         ClientUser wanted =
-                changed(
-                        new ClientUser(
-                                body.path("accessKey").asString(""), false, Map.of(), Map.of()),
-                        body);
-        String secretKey = users.add(wanted, body.path("secretKey").asString(""));
+                changed(new ClientUser(body.text("accessKey"), false, Map.of(), Map.of()), body);
+        String secretKey = users.add(wanted, body.text("secretKey"));
         return Map.of("accessKey", wanted.accessKey(), "secretKey", secretKey);
     }
 
     /** Changes what the body names. */
-    static ClientUser change(ClientUsers users, String accessKey, JsonNode body) {
+    static ClientUser change(ClientUsers users, String accessKey, JsonBody body) {
         ClientUser seen =
                 users.list().stream()
                         .filter(user -> user.accessKey().equals(accessKey))
@@ -43,19 +39,18 @@ final class ClientUsersApi {
         return wanted;
     }
 
-    private static ClientUser changed(ClientUser user, JsonNode body) {
+    private static ClientUser changed(ClientUser user, JsonBody body) {
         return new ClientUser(
                 user.accessKey(),
-                body.path("administrator").asBoolean(user.administrator()),
-                changed(user.topics(), body.path("topics")),
-                changed(user.groups(), body.path("groups")));
+                body.flag("administrator", user.administrator()),
+                changed(user.topics(), body.object("topics")),
+                changed(user.groups(), body.object("groups")));
     }
 
     /** An empty text takes a permission away. */
-    private static Map<String, String> changed(Map<String, String> permissions, JsonNode changes) {
+    private static Map<String, String> changed(Map<String, String> permissions, JsonBody changes) {
         Map<String, String> all = new TreeMap<>(permissions);
-        changes.properties()
-                .forEach(change -> all.put(change.getKey(), change.getValue().asString("")));
+        all.putAll(changes.texts());
         all.values().removeIf(String::isEmpty);
         return all;
     }

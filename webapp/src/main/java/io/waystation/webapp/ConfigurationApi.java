@@ -3,11 +3,9 @@ package io.waystation.webapp;
 import io.waystation.management.ClusterConfiguration;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-
-import tools.jackson.databind.JsonNode;
+import io.waystation.webapp.api.JsonBody;
 
 import java.util.Map;
-import java.util.TreeMap;
 
 /** What the HTTP API does with the configuration document. */
 final class ConfigurationApi {
@@ -24,20 +22,21 @@ final class ConfigurationApi {
     /**
      * @param what empty: a change
      */
-    static Object post(ClusterConfiguration configuration, String what, JsonNode body) {
-        boolean isPreview = body.path("preview").asBoolean(false);
+    static Object post(ClusterConfiguration configuration, String what, JsonBody body) {
+        body.allowOnly("changes", "preview", "seen", "to");
+        boolean isPreview = body.flag("preview", false);
         return switch (what) {
             case "" -> {
-                Map<String, String> changes = changes(body.path("changes"));
+                Map<String, String> changes = changes(body.object("changes"));
                 yield isPreview
                         ? configuration.plan(changes)
-                        : made(configuration.change(number(body, "seen"), changes));
+                        : made(configuration.change(body.longValue("seen"), changes));
             }
             case "roll-back" -> {
-                long to = number(body, "to");
+                long to = body.longValue("to");
                 yield isPreview
                         ? configuration.planRollBack(to)
-                        : made(configuration.rollBack(number(body, "seen"), to));
+                        : made(configuration.rollBack(body.longValue("seen"), to));
             }
             default -> throw unknown();
         };
@@ -47,22 +46,12 @@ final class ConfigurationApi {
         return Map.of("revision", revision);
     }
 
-    private static Map<String, String> changes(JsonNode object) {
-        Map<String, String> changes = new TreeMap<>();
-        object.properties()
-                .forEach(change -> changes.put(change.getKey(), change.getValue().asString("")));
+    private static Map<String, String> changes(JsonBody object) {
+        Map<String, String> changes = object.texts();
         if (changes.isEmpty()) {
             throw new ManagementException(Reason.INVALID, "there is nothing in 'changes'");
         }
         return changes;
-    }
-
-    private static long number(JsonNode body, String field) {
-        JsonNode number = body.path(field);
-        if (!number.isIntegralNumber()) {
-            throw new ManagementException(Reason.INVALID, field + " has to be a revision's number");
-        }
-        return number.asLong();
     }
 
     private static ManagementException unknown() {

@@ -8,6 +8,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -18,6 +19,9 @@ final class Gate {
 
     private static final Logger LOG = LoggerFactory.getLogger(Gate.class);
     static final String DONE = "done";
+
+    /** These only read or write the settings file, which the node's own user can do anyway. */
+    private static final Set<Action> OF_FILE_OWNER = Set.of(Action.SET_UP_NODE, Action.INVITE_NODE);
 
     /** What a change is about, for the audit log. */
     record Change(String target, String before, String after) {}
@@ -36,13 +40,13 @@ final class Gate {
 
     /** Does what changes nothing. */
     <T> T read(Session session, Action action, Supplier<T> work) {
-        check(session, action.least());
+        check(session, action, action.least());
         return carryOut(work);
     }
 
     /** Works out what an action would do; only those can be asked that say who may. */
     <T> T preview(Session session, Action action, Supplier<T> work) {
-        check(session, action.leastToPreview().orElseThrow());
+        check(session, action, action.leastToPreview().orElseThrow());
         return carryOut(work);
     }
 
@@ -50,7 +54,7 @@ final class Gate {
     <T> T change(Session session, Action action, Change change, Supplier<T> work) {
         String result = DONE;
         try {
-            check(session, action.least());
+            check(session, action, action.least());
             return carryOut(work);
         } catch (ManagementException e) {
             result = e.reason() + ": " + e.getMessage();
@@ -77,7 +81,7 @@ final class Gate {
 
     /** Whether the session may do it now. */
     boolean allows(Session session, Action action) {
-        return role(session).includes(action.least());
+        return permits(session, action, action.least());
     }
 
     /**
@@ -112,9 +116,14 @@ final class Gate {
                 .filter(account -> account.secretsVersion() == session.secretsVersion());
     }
 
-    private void check(Session session, Role least) {
+    private boolean permits(Session session, Action action, Role least) {
+        return role(session).includes(least)
+                || (session.isLocal() && OF_FILE_OWNER.contains(action));
+    }
+
+    private void check(Session session, Action action, Role least) {
         sessions.use(session);
-        if (!role(session).includes(least)) {
+        if (!permits(session, action, least)) {
             throw new ManagementException(
                     Reason.NOT_ALLOWED, "This takes the role " + least + ", which you do not have");
         }
