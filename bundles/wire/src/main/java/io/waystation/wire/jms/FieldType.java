@@ -1,0 +1,129 @@
+package io.waystation.wire.jms;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The encoding of a field's value. A decoder consumes its whole buffer. */
+final class FieldType<T> {
+    static final FieldType<Boolean> FLAG =
+            new FieldType<>(value -> new byte[] {(byte) (value ? 1 : 0)}, in -> in.get() != 0);
+    static final FieldType<Integer> INT =
+            new FieldType<>(
+                    value -> ByteBuffer.allocate(Integer.BYTES).putInt(value).array(),
+                    ByteBuffer::getInt);
+    static final FieldType<Long> LONG =
+            new FieldType<>(
+                    value -> ByteBuffer.allocate(Long.BYTES).putLong(value).array(),
+                    ByteBuffer::getLong);
+    static final FieldType<byte[]> BYTES = new FieldType<>(value -> value, FieldType::bytes);
+    static final FieldType<String> TEXT =
+            new FieldType<>(value -> value.getBytes(StandardCharsets.UTF_8), FieldType::text);
+    static final FieldType<long[]> LONGS =
+            new FieldType<>(FieldType::encodeLongs, FieldType::longs);
+    static final FieldType<JmsAddress> ADDRESS =
+            new FieldType<>(
+                    FieldType::encodeAddress,
+                    in -> new JmsAddress(JmsAddress.Kind.of(in.get()), text(in)));
+    static final FieldType<Map<String, @Nullable Object>> MAP =
+            new FieldType<Map<String, @Nullable Object>>(
+                    JmsValues::encodeMap, FieldType::properties);
+    static final FieldType<List<byte[]>> BYTES_LIST = listOf(BYTES);
+    static final FieldType<List<JmsFields>> RECORDS =
+            listOf(new FieldType<JmsFields>(JmsFields::encode, in -> JmsFields.read(in, true)));
+
+    final Function<T, byte[]> encoder;
+    final Function<ByteBuffer, T> decoder;
+
+    private FieldType(Function<T, byte[]> encoder, Function<ByteBuffer, T> decoder) {
+        this.encoder = encoder;
+        this.decoder = decoder;
+    }
+
+    /** Consumes an int32 length and that many bytes, and returns a view of the bytes. */
+    static ByteBuffer sized(ByteBuffer in) {
+        int length = in.getInt();
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        ByteBuffer value = in.slice();
+        value.limit(length);
+        in.position(in.position() + length);
+        return value;
+    }
+
+    static byte[] bytes(ByteBuffer in) {
+        byte[] bytes = new byte[in.remaining()];
+        in.get(bytes);
+        return bytes;
+    }
+
+    static String text(ByteBuffer in) {
+        return new String(bytes(in), StandardCharsets.UTF_8);
+    }
+
+    private static Map<String, @Nullable Object> properties(ByteBuffer in) {
+        if (in.remaining() > JmsProtocol.HEADER_BYTES_MAX) {
+            throw JmsError.LIMIT_EXCEEDED.exception(
+                    "Message properties exceed " + JmsProtocol.HEADER_BYTES_MAX + " bytes");
+        }
+        return JmsValues.decodeMap(bytes(in));
+    }
+
+    private static byte[] encodeLongs(long[] values) {
+        ByteBuffer out = ByteBuffer.allocate(values.length * Long.BYTES);
+        out.asLongBuffer().put(values);
+        return out.array();
+    }
+
+    private static long[] longs(ByteBuffer in) {
+        long[] values = new long[in.remaining() / Long.BYTES];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = in.getLong();
+        }
+        return values;
+    }
+
+    private static byte[] encodeAddress(JmsAddress address) {
+        byte[] name = address.name().getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(1 + name.length)
+                .put((byte) address.kind().tag)
+                .put(name)
+                .array();
+    }
+
+    private static <E> FieldType<List<E>> listOf(FieldType<E> element) {
+        return new FieldType<>(element::encodeList, element::decodeList);
+    }
+
+    private byte[] encodeList(List<T> values) {
+        List<byte[]> parts = new ArrayList<>(values.size());
+        int length = 0;
+        for (T value : values) {
+            byte[] part = encoder.apply(value);
+            parts.add(part);
+            length += Integer.BYTES + part.length;
+        }
+        ByteBuffer out = ByteBuffer.allocate(length);
+        parts.forEach(part -> out.putInt(part.length).put(part));
+        return out.array();
+    }
+
+    private List<T> decodeList(ByteBuffer in) {
+        List<T> values = new ArrayList<>();
+        while (in.hasRemaining()) {
+            if (values.size() == JmsProtocol.LIST_SIZE_MAX) {
+                throw JmsError.LIMIT_EXCEEDED.exception(
+                        "A list has more than " + JmsProtocol.LIST_SIZE_MAX + " elements");
+            }
+            values.add(decoder.apply(sized(in)));
+        }
+        return values;
+    }
+}

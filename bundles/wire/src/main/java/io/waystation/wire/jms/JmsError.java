@@ -1,0 +1,70 @@
+package io.waystation.wire.jms;
+
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+
+/** The error codes of JMS responses, with the exception that an application should see. */
+public enum JmsError {
+    /** The outcome is unknown and the socket is no longer usable: reconnect and send again. */
+    RECONNECT(ResponseCode.SERVICE_NOT_AVAILABLE),
+    /** The broker is too old or its upgrade is not finalized: {@code JMSException}. */
+    UNSUPPORTED(ResponseCode.REQUEST_CODE_NOT_SUPPORTED),
+    /** {@code JMSSecurityException}. */
+    SECURITY(ResponseCode.NO_PERMISSION),
+    /** The request is malformed: {@code JMSException}, {@code XAER_INVAL}. */
+    INVALID_REQUEST(ResponseCode.INVALID_PARAMETER),
+    /** Any other failure: {@code JMSException}, {@code XAER_RMERR}. */
+    INTERNAL(ResponseCode.SYSTEM_ERROR),
+    /** The connection cannot be resumed. The outcome of its unanswered requests is unknown. */
+    CONNECTION_UNKNOWN(21000),
+    /** {@code InvalidClientIDException}. */
+    INVALID_CLIENT_ID(21001),
+    /** No such destination or durable subscription: {@code InvalidDestinationException}. */
+    INVALID_DESTINATION(21002),
+    /** {@code InvalidSelectorException}. */
+    INVALID_SELECTOR(21003),
+    /** {@code IllegalStateException}, {@code XAER_PROTO}. */
+    ILLEGAL_STATE(21004),
+    /** The destination or disk is full; a new request may succeed later. */
+    FULL(21005),
+    /** A size or count limit was exceeded: {@code ResourceAllocationException}. */
+    LIMIT_EXCEEDED(21006),
+    /** {@code TransactionRolledBackException}, {@code XA_RBROLLBACK}. */
+    ROLLED_BACK(21007),
+    /** The message whose chunk was requested is no longer there. */
+    MESSAGE_GONE(21008),
+    /** {@code XAER_NOTA}. */
+    XID_UNKNOWN(21009),
+    /** {@code XAER_DUPID}. */
+    XID_DUPLICATE(21010),
+    /** {@code XA_HEURCOM}. */
+    HEURISTIC_COMMIT(21011),
+    /** {@code XA_HEURRB}. */
+    HEURISTIC_ROLLBACK(21012);
+
+    private final int code;
+
+    JmsError(int code) {
+        this.code = code;
+    }
+
+    /** Returns the error for a response code other than 0; {@link #INTERNAL} if it is unknown. */
+    public static JmsError of(int code) {
+        for (JmsError error : values()) {
+            if (error.code == code) {
+                return error;
+            }
+        }
+        return code == ResponseCode.SYSTEM_BUSY ? RECONNECT : INTERNAL;
+    }
+
+    /** Returns the remoting response code. */
+    public int code() {
+        return code;
+    }
+
+    /** Creates an exception with this response code. */
+    public WireException exception(String message) {
+        return new WireException(code, message);
+    }
+}

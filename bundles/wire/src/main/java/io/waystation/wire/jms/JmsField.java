@@ -1,0 +1,187 @@
+package io.waystation.wire.jms;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A typed key of {@link JmsFields}. Tags are part of the wire and disk formats and are never
+ * reused. Times are milliseconds since 1970. An absent flag is false. Immutable.
+ *
+ * @param <T> the type of the value
+ */
+public final class JmsField<T> {
+    private static final @Nullable JmsField<?>[] BY_TAG = new JmsField<?>[256];
+
+    // --- envelope
+
+    /** The destination of a message or request. */
+    public static final JmsField<JmsAddress> DESTINATION =
+            define(1, "DESTINATION", FieldType.ADDRESS);
+
+    /** {@code JMSMessageID}, including its {@code ID:} prefix. */
+    public static final JmsField<String> MESSAGE_ID = define(2, "MESSAGE_ID", FieldType.TEXT);
+
+    /** {@code JMSTimestamp}. */
+    public static final JmsField<Long> TIMESTAMP = define(3, "TIMESTAMP", FieldType.LONG);
+
+    /** {@code JMSPriority}, 0 to 9; 4 if absent. */
+    public static final JmsField<Integer> PRIORITY = define(4, "PRIORITY", FieldType.INT);
+
+    /** Whether the delivery mode is {@code NON_PERSISTENT}. The broker stores both modes. */
+    public static final JmsField<Boolean> NON_PERSISTENT =
+            define(5, "NON_PERSISTENT", FieldType.FLAG);
+
+    /** {@code JMSExpiration}; absent or 0 for never. */
+    public static final JmsField<Long> EXPIRATION = define(6, "EXPIRATION", FieldType.LONG);
+
+    /** {@code JMSDeliveryTime}. Set it only for a delay, so that clock skew delays nothing else. */
+    public static final JmsField<Long> DELIVERY_TIME = define(7, "DELIVERY_TIME", FieldType.LONG);
+
+    /** {@code JMSCorrelationID} as text. */
+    public static final JmsField<String> CORRELATION_ID =
+            define(8, "CORRELATION_ID", FieldType.TEXT);
+
+    /** {@code JMSCorrelationID} as bytes. */
+    public static final JmsField<byte[]> CORRELATION_BYTES =
+            define(9, "CORRELATION_BYTES", FieldType.BYTES);
+
+    /** {@code JMSReplyTo}. */
+    public static final JmsField<JmsAddress> REPLY_TO = define(10, "REPLY_TO", FieldType.ADDRESS);
+
+    /** {@code JMSType}. */
+    public static final JmsField<String> TYPE = define(11, "TYPE", FieldType.TEXT);
+
+    /** Message properties, including {@code JMSXGroupID}; see {@link JmsValues} for the types. */
+    public static final JmsField<Map<String, @Nullable Object>> PROPERTIES =
+            define(12, "PROPERTIES", FieldType.MAP);
+
+    /** A {@link JmsBodyType}; {@code NONE} if absent. */
+    public static final JmsField<Integer> BODY_TYPE = define(13, "BODY_TYPE", FieldType.INT);
+
+    /** A body or chunk; absent for a null body. */
+    public static final JmsField<byte[]> BODY = define(14, "BODY", FieldType.BYTES);
+
+    /** The number of the upload that holds a chunked body. */
+    public static final JmsField<Long> UPLOAD = define(15, "UPLOAD", FieldType.LONG);
+
+    /** The total size of a chunked body in bytes. */
+    public static final JmsField<Integer> BODY_LENGTH = define(16, "BODY_LENGTH", FieldType.INT);
+
+    // --- requests and responses
+
+    /** A random connection id chosen by the client, at most 64 characters. */
+    public static final JmsField<String> CONNECTION = define(32, "CONNECTION", FieldType.TEXT);
+
+    /** Increases with every {@code CONNECT} of a connection; fences its older sockets. */
+    public static final JmsField<Long> ATTEMPT = define(33, "ATTEMPT", FieldType.LONG);
+
+    /** Starts at 1 and increases whenever the connection loses its resources. */
+    public static final JmsField<Long> EPOCH = define(34, "EPOCH", FieldType.LONG);
+
+    /** The number of a once-only request. */
+    public static final JmsField<Long> SEQUENCE = define(35, "SEQUENCE", FieldType.LONG);
+
+    /** The JMS client id. */
+    public static final JmsField<String> CLIENT_ID = define(36, "CLIENT_ID", FieldType.TEXT);
+
+    /** The number of a consumer. */
+    public static final JmsField<Long> CONSUMER = define(37, "CONSUMER", FieldType.LONG);
+
+    /** The number of a transaction that has staged messages. */
+    public static final JmsField<Long> TRANSACTION = define(38, "TRANSACTION", FieldType.LONG);
+
+    /** An encoded envelope. */
+    public static final JmsField<byte[]> MESSAGE = define(39, "MESSAGE", FieldType.BYTES);
+
+    /** Encoded envelopes. */
+    public static final JmsField<List<byte[]>> MESSAGES =
+            define(40, "MESSAGES", FieldType.BYTES_LIST);
+
+    /** Nested records, which cannot have items themselves. */
+    public static final JmsField<List<JmsFields>> ITEMS = define(41, "ITEMS", FieldType.RECORDS);
+
+    /** Identifies one delivery attempt. Positive and increasing, also across failovers. */
+    public static final JmsField<Long> DELIVERY_ID = define(42, "DELIVERY_ID", FieldType.LONG);
+
+    /** Delivery ids. */
+    public static final JmsField<long[]> DELIVERY_IDS = define(43, "DELIVERY_IDS", FieldType.LONGS);
+
+    /** The highest delivery id that the client keeps; absent or 0 for none. */
+    public static final JmsField<Long> LAST_DELIVERY = define(44, "LAST_DELIVERY", FieldType.LONG);
+
+    /** {@code JMSXDeliveryCount}: 1 for the first delivery. */
+    public static final JmsField<Integer> DELIVERY_COUNT =
+            define(45, "DELIVERY_COUNT", FieldType.INT);
+
+    /** A message selector; absent or blank for none. */
+    public static final JmsField<String> SELECTOR = define(46, "SELECTOR", FieldType.TEXT);
+
+    /** The name of a subscription or resource manager. */
+    public static final JmsField<String> NAME = define(47, "NAME", FieldType.TEXT);
+
+    /** Whether a subscription outlives its consumers. */
+    public static final JmsField<Boolean> DURABLE = define(48, "DURABLE", FieldType.FLAG);
+
+    /** Whether a subscription may have several consumers. */
+    public static final JmsField<Boolean> SHARED = define(49, "SHARED", FieldType.FLAG);
+
+    /** Whether a subscription skips messages from its own connection or client id. */
+    public static final JmsField<Boolean> NO_LOCAL = define(50, "NO_LOCAL", FieldType.FLAG);
+
+    /** A number of messages. */
+    public static final JmsField<Integer> COUNT = define(51, "COUNT", FieldType.INT);
+
+    /** A number of bytes. */
+    public static final JmsField<Long> BYTES = define(52, "BYTES", FieldType.LONG);
+
+    /** Whether unused credit is withdrawn. */
+    public static final JmsField<Boolean> DRAIN = define(53, "DRAIN", FieldType.FLAG);
+
+    /** An opaque position in a queue or list. */
+    public static final JmsField<Long> CURSOR = define(54, "CURSOR", FieldType.LONG);
+
+    /** The index of a chunk, from 0. */
+    public static final JmsField<Integer> INDEX = define(55, "INDEX", FieldType.INT);
+
+    /** An Xid: int32 format id, int8 length of the global id, global id, branch qualifier. */
+    public static final JmsField<byte[]> XID = define(56, "XID", FieldType.BYTES);
+
+    /** {@code TMJOIN} or {@code TMRESUME}. */
+    public static final JmsField<Boolean> JOIN = define(57, "JOIN", FieldType.FLAG);
+
+    /** {@code TMFAIL}. */
+    public static final JmsField<Boolean> FAILED = define(58, "FAILED", FieldType.FLAG);
+
+    /** {@code TMONEPHASE}. */
+    public static final JmsField<Boolean> ONE_PHASE = define(59, "ONE_PHASE", FieldType.FLAG);
+
+    /** The timeout of an unprepared XA branch; absent or 0 for five minutes. */
+    public static final JmsField<Long> TIMEOUT_MS = define(60, "TIMEOUT_MS", FieldType.LONG);
+
+    final int tag;
+    final FieldType<T> type;
+    private final String name;
+
+    private JmsField(int tag, String name, FieldType<T> type) {
+        this.tag = tag;
+        this.name = name;
+        this.type = type;
+    }
+
+    private static <T> JmsField<T> define(int tag, String name, FieldType<T> type) {
+        JmsField<T> field = new JmsField<>(tag, name, type);
+        BY_TAG[tag] = field;
+        return field;
+    }
+
+    static @Nullable JmsField<?> of(int tag) {
+        return BY_TAG[tag];
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,128 @@
+package io.waystation.wire.jms;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A request, response or message envelope: a set of typed fields. Each is encoded as an int8 tag, a
+ * big-endian int32 length and the value. Values are not copied. Not thread-safe.
+ */
+public final class JmsFields {
+    private final List<JmsField<?>> fields = new ArrayList<>();
+    private final List<Object> values = new ArrayList<>();
+
+    /** Creates an empty set. */
+    public JmsFields() {}
+
+    /**
+     * Decodes fields and skips those with unknown tags.
+     *
+     * @throws io.waystation.wire.WireException if the bytes are malformed
+     */
+    public static JmsFields decode(byte[] bytes) {
+        try {
+            return read(ByteBuffer.wrap(bytes), false);
+        } catch (BufferUnderflowException e) {
+            throw JmsError.INVALID_REQUEST.exception("A JMS field is truncated");
+        }
+    }
+
+    static JmsFields read(ByteBuffer in, boolean isNested) {
+        JmsFields result = new JmsFields();
+        while (in.hasRemaining()) {
+            JmsField<?> field = JmsField.of(in.get() & 0xFF);
+            ByteBuffer value = FieldType.sized(in);
+            if (field == null) {
+                continue;
+            }
+            if (result.has(field) || (isNested && field == JmsField.ITEMS)) {
+                throw JmsError.INVALID_REQUEST.exception(
+                        "Field " + field + " is repeated or nested");
+            }
+            result.fields.add(field);
+            result.values.add(field.type.decoder.apply(value));
+            if (value.hasRemaining()) {
+                throw JmsError.INVALID_REQUEST.exception("Field " + field + " is too long");
+            }
+        }
+        return result;
+    }
+
+    /** Sets a field, or removes it if the value is null, and returns this object. */
+    public <T> JmsFields with(JmsField<T> field, @Nullable T value) {
+        int index = fields.indexOf(field);
+        if (index >= 0) {
+            fields.remove(index);
+            values.remove(index);
+        }
+        if (value != null) {
+            fields.add(field);
+            values.add(value);
+        }
+        return this;
+    }
+
+    public boolean has(JmsField<?> field) {
+        return fields.contains(field);
+    }
+
+    /** Returns a field's value, or null if it is absent. */
+    @SuppressWarnings("unchecked") // A value is only ever stored under a field of its type.
+    public <T> @Nullable T find(JmsField<T> field) {
+        int index = fields.indexOf(field);
+        return index < 0 ? null : (T) values.get(index);
+    }
+
+    /**
+     * Returns a required field's value.
+     *
+     * @throws io.waystation.wire.WireException if it is absent
+     */
+    public <T> T get(JmsField<T> field) {
+        T value = find(field);
+        if (value == null) {
+            throw JmsError.INVALID_REQUEST.exception("Field " + field + " is missing");
+        }
+        return value;
+    }
+
+    /** Returns an optional field's value. */
+    public <T> T get(JmsField<T> field, T ifAbsent) {
+        T value = find(field);
+        return value == null ? ifAbsent : value;
+    }
+
+    /** Returns whether a flag is present and true. */
+    public boolean is(JmsField<Boolean> flag) {
+        return get(flag, false);
+    }
+
+    /** Encodes the fields in the order in which they were set. */
+    public byte[] encode() {
+        byte[][] parts = new byte[fields.size()][];
+        int length = 0;
+        for (int i = 0; i < parts.length; i++) {
+            parts[i] = encodeValue(fields.get(i));
+            length += 1 + Integer.BYTES + parts[i].length;
+        }
+        ByteBuffer out = ByteBuffer.allocate(length);
+        for (int i = 0; i < parts.length; i++) {
+            out.put((byte) fields.get(i).tag).putInt(parts[i].length).put(parts[i]);
+        }
+        return out.array();
+    }
+
+    private <T> byte[] encodeValue(JmsField<T> field) {
+        return field.type.encoder.apply(get(field));
+    }
+
+    /** Lists the field names only, because values may be confidential. */
+    @Override
+    public String toString() {
+        return fields.toString();
+    }
+}
