@@ -1,11 +1,11 @@
 package io.waystation.webapp;
 
+import io.waystation.spi.file.DurableFiles;
+
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
@@ -71,7 +71,8 @@ final class OwnCertificate {
         run(keytool(keystore, password, name, hosts));
         force(keystore);
         write(draft.resolve(CERTIFICATE), pem(ServerKey.read(keystore, password)));
-        Files.move(draft, folder, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.fsync(draft);
+        DurableFiles.move(draft, folder);
     }
 
     private static void removeLeftover(Path draft) throws IOException {
@@ -88,9 +89,7 @@ final class OwnCertificate {
 
     private static void force(Path file) throws IOException {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
+        DurableFiles.fsync(file);
     }
 
     private static String random() {

@@ -7,6 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +88,11 @@ final class OwnOffsets {
         Path next = file.resolveSibling(file.getFileName() + ".new");
         try {
             Files.write(next, lines, StandardCharsets.UTF_8);
+            // Without fsync a power failure can leave an empty file, and the consumer skips its
+            // backlog.
+            try (RandomAccessFile written = new RandomAccessFile(next.toFile(), "rw")) {
+                written.getFD().sync();
+            }
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             changed = true;

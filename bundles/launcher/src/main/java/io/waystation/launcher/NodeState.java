@@ -1,10 +1,10 @@
 package io.waystation.launcher;
 
+import io.waystation.spi.file.DurableFiles;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,13 +64,7 @@ record NodeState(
         roles.forEach((role, endpoint) -> lines.put(ROLE_PREFIX + role, endpoint));
         StringBuilder text = new StringBuilder();
         lines.forEach((key, value) -> text.append(key).append(" = ").append(value).append('\n'));
-        Path next = file(home).resolveSibling("node.state.new");
-        Files.writeString(next, text, StandardCharsets.UTF_8);
-        Files.move(
-                next,
-                file(home),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.replace(file(home), text.toString());
     }
 
     static void delete(Home home) throws IOException {

@@ -1,5 +1,6 @@
 package io.waystation.launcher;
 
+import io.waystation.spi.file.DurableFiles;
 import io.waystation.store.lmdb.backup.Backup;
 
 import org.slf4j.Logger;
@@ -8,7 +9,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,12 +42,8 @@ final class PendingRestore {
             String why = String.valueOf(e.getMessage());
             outcome.add("failure = " + String.join(" ", why.lines().toList()));
         }
-        Files.write(order, outcome);
-        Files.move(
-                order,
-                order.resolveSibling("restore.done"),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.replace(order, String.join("\n", outcome) + "\n");
+        DurableFiles.move(order, order.resolveSibling("restore.done"));
     }
 
     private static void restore(Restore restore, Path folder) {

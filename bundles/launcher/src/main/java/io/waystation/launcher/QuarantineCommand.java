@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.waystation.spi.file.DurableFiles;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -13,7 +15,6 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +104,9 @@ final class QuarantineCommand extends CommandGroup {
                         messages += write(some, writer);
                     }
                 }
-                Files.move(part, whole, StandardCopyOption.ATOMIC_MOVE);
+                // The operator may delete the quarantined messages right after the export.
+                DurableFiles.fsync(part);
+                DurableFiles.move(part, whole);
                 tell(whole, messages);
             } catch (IOException e) {
                 throw new StartException("The folder " + out + " cannot be written: " + e, e);

@@ -1,13 +1,15 @@
 package io.waystation.launcher;
 
+import io.waystation.spi.file.DurableFiles;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -31,7 +33,6 @@ import java.util.regex.Pattern;
 record SettingsEditor(Home home, Map<String, String> overrides)
         implements UnaryOperator<Map<String, String>> {
 
-    private static final String DRAFT = "new";
     private static final String BEFORE = "before";
     private static final String REFUSED = "refused";
 
@@ -48,7 +49,8 @@ record SettingsEditor(Home home, Map<String, String> overrides)
         try {
             return changes.isEmpty() ? texts(home.settings()) : write(changes);
         } catch (ConfigurationException e) {
-            String place = Pattern.quote(sibling(home, DRAFT).toString()) + ":[0-9]+: ";
+            String place =
+                    Pattern.quote(DurableFiles.temporary(home.settings()).toString()) + ":[0-9]+: ";
             throw new IllegalArgumentException(
                     String.valueOf(e.getMessage()).replaceAll(place, ""), e);
         } catch (IOException e) {
@@ -58,17 +60,36 @@ record SettingsEditor(Home home, Map<String, String> overrides)
 
     private Map<String, String> write(Map<String, String> changes) throws IOException {
         Path file = home.settings();
-        Path draft = sibling(home, DRAFT);
-        Files.deleteIfExists(draft);
-        Files.createFile(draft, PosixFilePermissions.asFileAttribute(permissions(file, changes)));
-        Files.write(draft, changed(Files.readAllLines(file), changes), StandardOpenOption.WRITE);
-        Map<String, String> after = texts(draft);
-        Files.deleteIfExists(sibling(home, REFUSED));
+        byte[] content = bytes(changed(Files.readAllLines(file), changes));
+        DurableFiles.replace(
+                file,
+                draft -> {
+                    Channels.newOutputStream(draft).write(content);
+                    // Invalid settings throw here, which cancels the replacement.
+                    Map<String, String> unused = texts(DurableFiles.temporary(file));
+                    keepFallback();
+                },
+                PosixFilePermissions.asFileAttribute(permissions(file, changes)));
+        return texts(file);
+    }
+
+    /** Keeps the settings of the last successful start for {@link #takeBack}. */
+    private void keepFallback() throws IOException {
+        DurableFiles.delete(sibling(home, REFUSED));
         if (!Files.exists(sibling(home, BEFORE))) {
-            Files.copy(file, sibling(home, BEFORE), StandardCopyOption.COPY_ATTRIBUTES);
+            writeSibling(home, BEFORE, Files.readAllBytes(home.settings()));
         }
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-        return after;
+    }
+
+    /** Writes a file with the permissions of the settings file: it holds the same secrets. */
+    private static void writeSibling(Home home, String ending, byte[] content) throws IOException {
+        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(home.settings());
+        DurableFiles.replace(
+                sibling(home, ending), content, PosixFilePermissions.asFileAttribute(permissions));
+    }
+
+    private static byte[] bytes(List<String> lines) {
+        return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Others can read the file as before, but no secret that is new in it. */
@@ -121,7 +142,7 @@ record SettingsEditor(Home home, Map<String, String> overrides)
 
     /** The node has started with what was written. */
     static void confirm(Home home) throws IOException {
-        Files.deleteIfExists(sibling(home, BEFORE));
+        DurableFiles.delete(sibling(home, BEFORE));
     }
 
     /**
@@ -139,9 +160,8 @@ record SettingsEditor(Home home, Map<String, String> overrides)
             List<String> refused = new ArrayList<>();
             why.lines().forEach(line -> refused.add("# " + line));
             refused.addAll(Files.readAllLines(home.settings()));
-            Files.write(home.settings(), refused);
-            Files.move(home.settings(), sibling(home, REFUSED), StandardCopyOption.ATOMIC_MOVE);
-            Files.move(before, home.settings(), StandardCopyOption.ATOMIC_MOVE);
+            writeSibling(home, REFUSED, bytes(refused));
+            DurableFiles.move(before, home.settings());
             return true;
         } catch (IOException e) {
             throw new StartException("The settings cannot be as before: " + e, e);

@@ -1,15 +1,14 @@
 package io.waystation.management;
 
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.file.DurableFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.EnumMap;
@@ -83,10 +82,7 @@ final class HistoryStore implements AutoCloseable {
 
     private static void putAside(Path folder) {
         try {
-            Files.move(
-                    folder.resolve(NAME + ".mv.db"),
-                    folder.resolve(NAME + ".damaged"),
-                    StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.move(folder.resolve(NAME + ".mv.db"), folder.resolve(NAME + ".damaged"));
         } catch (IOException e) {
             throw new ManagementException(Reason.FAILED, "Cannot put the history aside: " + e, e);
         }

@@ -1,6 +1,7 @@
 package io.waystation.management;
 
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.file.DurableFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,10 +41,10 @@ final class LeftGroup {
             Path group = data.resolve("groups").resolve(Files.readString(note));
             if (!isAlone && Files.exists(group)) {
                 Path aside = group.resolveSibling(group.getFileName() + ".left");
-                Files.move(group, aside);
+                DurableFiles.move(group, aside);
                 LOG.info("What this node had alone is in {}: nothing uses it", aside);
             }
-            Files.delete(note);
+            DurableFiles.delete(note);
         } catch (IOException e) {
             throw new ManagementException(Reason.FAILED, "Cannot put " + note + " aside: " + e, e);
         }

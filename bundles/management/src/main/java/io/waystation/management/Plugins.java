@@ -2,6 +2,7 @@ package io.waystation.management;
 
 import io.waystation.management.Gate.Change;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.file.DurableFiles;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -117,12 +117,7 @@ public final class Plugins {
     /** The watcher sees the whole file or none: drafts do not end in {@code .jar}. */
     private void write(PluginFile file, byte[] jar) {
         try {
-            Path draft = folder.resolve(file.symbolicName() + ".uploaded");
-            Files.write(draft, jar);
-            Files.move(
-                    draft,
-                    folder.resolve(file.symbolicName() + ".jar"),
-                    StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.replace(folder.resolve(file.symbolicName() + ".jar"), jar);
         } catch (IOException e) {
             throw new ManagementException(Reason.FAILED, "Cannot write the plugin: " + e, e);
         }

@@ -1,14 +1,13 @@
 package io.waystation.management;
 
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -46,15 +45,12 @@ final class SecretFile {
 
     /** Writes, in one step, what only the node's user can read. */
     static void write(Path file, String text) {
-        Path draft = file.resolveSibling(file.getFileName() + ".new");
         try {
-            Files.deleteIfExists(draft);
-            Files.createFile(
-                    draft,
+            DurableFiles.replace(
+                    file,
+                    text,
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rw-------")));
-            Files.writeString(draft, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new ManagementException(Reason.FAILED, "Cannot write " + file + ": " + e, e);
         }

@@ -4,6 +4,7 @@ import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -96,10 +96,8 @@ final class ClusterNodes {
     }
 
     private void keep(Path kept) {
-        Path next = kept.resolveSibling(kept.getFileName() + ".new");
         try {
-            Files.write(next, entries());
-            Files.move(next, kept, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.replace(kept, String.join("\n", entries()) + "\n");
         } catch (IOException e) {
             throw new WaystationException(Category.ERROR, kept + " cannot be written", e);
         }

@@ -3,6 +3,7 @@ package io.waystation.broker.replica;
 import io.waystation.broker.replica.CopyMessage.StoreFile;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,7 +11,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
@@ -118,16 +118,16 @@ final class IncomingStore {
         }
         try (Stream<Path> all = Files.walk(incoming)) {
             for (Path path : (Iterable<Path>) all::iterator) {
-                DurableFiles.force(path);
+                DurableFiles.fsync(path);
             }
         }
-        DurableFiles.force(folder);
+        DurableFiles.fsync(folder);
     }
 
     /** From now on the copy is the replica's store. */
     void accept() {
         try {
-            DurableFiles.write(whole, file -> {});
+            DurableFiles.replace(whole, file -> {});
         } catch (IOException e) {
             throw new WaystationException(
                     Category.ERROR, "The copy in " + incoming + " cannot be accepted: " + e, e);
@@ -158,16 +158,16 @@ final class IncomingStore {
                         delete(old);
                     }
                 }
-                DurableFiles.force(folder);
+                DurableFiles.fsync(folder);
                 move(whole, cleared);
-                DurableFiles.force(incoming);
+                DurableFiles.fsync(incoming);
             }
             if (Files.exists(cleared)) {
                 for (Path part : list(data)) {
                     move(part, folder.resolve(data.relativize(part)));
                 }
-                DurableFiles.force(folder);
-                DurableFiles.force(data);
+                DurableFiles.fsync(folder);
+                DurableFiles.fsync(data);
             }
             delete(incoming);
         } catch (IOException e) {
@@ -180,7 +180,7 @@ final class IncomingStore {
 
     private void move(Path from, Path to) throws IOException {
         beforeChange.run();
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.move(from, to);
     }
 
     /** A folder with all that is in it; nothing when it is not there. */

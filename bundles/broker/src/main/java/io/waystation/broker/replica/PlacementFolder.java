@@ -4,9 +4,9 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ public final class PlacementFolder {
         byte[] text = (names + "\n").getBytes(StandardCharsets.US_ASCII);
         try {
             Files.createDirectories(folder);
-            DurableFiles.write(file(group), file -> file.write(ByteBuffer.wrap(text)));
+            DurableFiles.replace(file(group), text);
         } catch (IOException e) {
             throw failed(file(group), e);
         }
@@ -72,8 +72,7 @@ public final class PlacementFolder {
             for (int number = 1; number < NUMBER_MAX; number++) {
                 Path aside = folder.resolve(group.value() + REMOVED + number);
                 if (!Files.exists(aside)) {
-                    Files.move(data, aside);
-                    DurableFiles.force(folder);
+                    DurableFiles.move(data, aside);
                     return aside;
                 }
             }

@@ -3,6 +3,7 @@ package io.waystation.broker.replica;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.replication.Quarantine;
@@ -95,7 +96,7 @@ public final class QuarantineFolder implements Quarantine {
                             + bytesMax
                             + " are in use");
         }
-        DurableFiles.write(path, file -> QuarantinedTail.write(file, header, tail));
+        DurableFiles.replace(path, file -> QuarantinedTail.write(file, header, tail));
         LOG.warn(
                 "The log had {} frames that the new master in term {} does not have: they are kept"
                         + " in {} and cut off",

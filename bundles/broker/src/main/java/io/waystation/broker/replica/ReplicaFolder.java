@@ -2,10 +2,10 @@ package io.waystation.broker.replica;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.mastership.ReplicaIdentity;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ public final class ReplicaFolder {
     /** The store is closed, and all of it is durable. */
     public void stoppedCleanly() {
         try {
-            DurableFiles.write(folder.resolve(STOPPED), file -> {});
+            DurableFiles.replace(folder.resolve(STOPPED), file -> {});
         } catch (IOException e) {
             throw failed("the mark of a clean stop", e);
         }
@@ -66,7 +66,7 @@ public final class ReplicaFolder {
         Path path = folder.resolve(ID);
         if (!Files.exists(path)) {
             byte[] id = UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
-            DurableFiles.write(path, file -> file.write(ByteBuffer.wrap(id)));
+            DurableFiles.replace(path, id);
         }
         String id = Files.readString(path, StandardCharsets.ISO_8859_1);
         if (id.isBlank() || id.length() > ID_BYTES_MAX) {

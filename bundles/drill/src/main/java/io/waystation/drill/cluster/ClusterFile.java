@@ -6,10 +6,11 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.waystation.spi.file.DurableFiles;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -91,14 +92,8 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
                 entry.put("pid", process.pid()).put("startTicks", process.startTicks());
             }
         }
-        Path next = folder.resolve("cluster.json.new");
         try {
-            JSON.writeValue(next.toFile(), json);
-            Files.move(
-                    next,
-                    in(folder),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.replace(in(folder), JSON.writeValueAsBytes(json));
         } catch (IOException e) {
             throw new ClusterException(in(folder) + " cannot be written: " + e, e);
         }

@@ -16,6 +16,7 @@ import io.waystation.raft.storage.StoreFrames;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,10 +24,8 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -121,7 +120,7 @@ final class Machine extends StateMachineAdapter {
             machine.saveSnapshot(folder);
             for (Path file : files(folder)) {
                 if (!before.contains(file)) {
-                    force(file);
+                    DurableFiles.fsync(file);
                     writer.addFile(file.getFileName().toString());
                 }
             }
@@ -135,12 +134,6 @@ final class Machine extends StateMachineAdapter {
     private static List<Path> files(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.toList();
-        }
-    }
-
-    private static void force(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.force(true);
         }
     }
 

@@ -2,6 +2,7 @@ package io.waystation.store.lmdb;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
 import io.waystation.store.lmdb.env.Folders;
 import io.waystation.store.lmdb.segment.Segments;
 import io.waystation.store.lmdb.state.StateEnvironment;
@@ -60,8 +61,7 @@ final class Snapshot {
         segments.copyTo(aside.resolve("segments"));
         Files.createFile(aside.resolve(MARK));
         Folders.force(aside);
-        Files.move(aside, target);
-        Folders.force(Folders.parent(target));
+        DurableFiles.move(aside, target);
     }
 
     private static Path aside(Path target) {

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -13,6 +14,9 @@ import com.tngtech.archunit.lang.ArchRule;
 
 import io.waystation.spi.env.ThreadEnvironment;
 
+import java.nio.file.CopyOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Random;
@@ -121,7 +125,25 @@ class LayersTest {
                     .whereLayer(DRILL)
                     .mayOnlyAccessLayers(WIRE, CLIENT)
                     .whereLayer(LAUNCHER)
-                    .mayOnlyAccessLayers(SPI, WIRE, STORE, CLIENT, DRILL);
+                    .mayOnlyAccessLayers(SPI, WIRE, STORE, CLIENT, DRILL)
+                    .ignoreDependency(
+                            JavaClass.Predicates.resideInAnyPackage(
+                                    "io.waystation.webapp..", "io.waystation.drill.."),
+                            JavaClass.Predicates.resideInAPackage("io.waystation.spi.file"));
+
+    /**
+     * The journal has its own file layer for power-cut tests; Java 8 clients cannot use the SPI.
+     */
+    @ArchTest
+    static final ArchRule filesAreReplacedThroughDurableFiles =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(
+                            "io.waystation.spi.file",
+                            "io.waystation.store.lmdb.journal",
+                            "io.waystation.client..")
+                    .should()
+                    .callMethod(Files.class, "move", Path.class, Path.class, CopyOption[].class);
 
     @ArchTest
     static final ArchRule spiNeedsOnlyTheJdk =

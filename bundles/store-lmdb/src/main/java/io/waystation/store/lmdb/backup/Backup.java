@@ -2,6 +2,7 @@ package io.waystation.store.lmdb.backup;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.store.lmdb.env.Folders;
@@ -130,11 +131,10 @@ public final class Backup {
             if (replaces || Folders.list(store).isEmpty()) {
                 Folders.delete(old);
                 if (Files.exists(store)) {
-                    Files.move(store, old);
+                    DurableFiles.move(store, old);
                 }
             }
-            Files.move(aside, store);
-            Folders.force(Folders.parent(store));
+            DurableFiles.move(aside, store);
             Folders.delete(old);
         } catch (IOException e) {
             Folders.delete(aside);

@@ -2,7 +2,7 @@ package io.waystation.store.lmdb.backup;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,12 +16,7 @@ final class ManifestFile {
     private ManifestFile() {}
 
     static void write(Path folder, Manifest manifest) throws IOException {
-        Path file = folder.resolve(Manifest.FILE_NAME);
-        Path aside = folder.resolve(Manifest.FILE_NAME + ".new");
-        Files.writeString(aside, manifest.text());
-        Folders.force(aside);
-        Files.move(aside, file);
-        Folders.force(folder);
+        DurableFiles.replace(folder.resolve(Manifest.FILE_NAME), manifest.text());
     }
 
     static boolean isIn(Path folder) {

@@ -2,13 +2,12 @@ package io.waystation.store.lmdb.env;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -41,8 +40,8 @@ public final class Folders {
      * given a file, its bytes.
      */
     public static void force(Path path) {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
+        try {
+            DurableFiles.fsync(path);
         } catch (IOException failed) {
             throw new WaystationException(Category.FATAL, "Cannot force " + path, failed);
         }

@@ -2,6 +2,7 @@ package io.waystation.store.lmdb.state;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.Environment;
 import io.waystation.store.lmdb.env.Folders;
@@ -106,11 +107,10 @@ public final class StateEnvironment {
         }
         Folders.force(aside);
         try {
-            Files.move(aside, folder);
+            DurableFiles.move(aside, folder);
         } catch (IOException failed) {
             throw new WaystationException(Category.FATAL, "Cannot make " + folder, failed);
         }
-        Folders.force(Folders.parent(folder));
     }
 
     public StateMeta meta() {
