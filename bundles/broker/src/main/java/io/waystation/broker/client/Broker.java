@@ -1,5 +1,6 @@
 package io.waystation.broker.client;
 
+import io.waystation.broker.client.resend.SendDeduplicator;
 import io.waystation.broker.group.DiskUsage;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupEvents;
@@ -62,7 +63,7 @@ public final class Broker implements AutoCloseable {
     private final ReaderPool readers;
     private final GroupEngine engine;
     private final Sessions sessions;
-    private final Resends resends;
+    private final SendDeduplicator resends;
     private final SendForwarder forwarder;
     private final Traffic traffic;
     private final SeenClients clients;
@@ -128,7 +129,7 @@ public final class Broker implements AutoCloseable {
             redelivery = new PopRedelivery(context);
             automaticTopics = new AutomaticTopics(context, executor);
             transactions = new TransactionProcessor(context, sessions);
-            resends = new Resends(engine.view().finder(), storeHost, environment.clock());
+            resends = new SendDeduplicator(engine, storeHost, clock);
             forwarder =
                     new SendForwarder(
                             options,
@@ -366,7 +367,7 @@ public final class Broker implements AutoCloseable {
             LOG.info("Master of group {} in term {}", options.group(), term);
             if (home != null) {
                 sessions.elected();
-                resends.elected(engine.view().lastTimeMs());
+                resends.elected();
                 home.serves(term);
             }
             routes.master(term, engine);

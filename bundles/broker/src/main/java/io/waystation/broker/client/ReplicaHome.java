@@ -1,6 +1,7 @@
 package io.waystation.broker.client;
 
 import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.ReplicaControl;
 import io.waystation.broker.replica.QuarantineFolder;
 import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.broker.replica.ReplicaFolder;
@@ -31,6 +32,7 @@ final class ReplicaHome implements AutoCloseable {
     private final NodeChannel channel;
     private final MessageLog log;
     private final StoreCopies copies;
+    private final ReplicaControl control;
     private Mastership mastership = Mastership.NONE;
 
     /**
@@ -39,6 +41,7 @@ final class ReplicaHome implements AutoCloseable {
      */
     ReplicaHome(BrokerOptions options, NodeServices node, GroupEngine engine, GroupStore store) {
         this.log = store.log();
+        this.control = engine.control();
         this.options = options;
         this.controllers = node.controllers();
         this.folder = new ReplicaFolder(options.folder(), options.replicas().forcesToDevice());
@@ -103,9 +106,14 @@ final class ReplicaHome implements AutoCloseable {
         return mastership.handOver();
     }
 
-    /** The store is closed, and all of it is durable. */
+    /**
+     * Records that the store is closed and durable, unless that would hide an earlier crash from
+     * the controller: the crash may have cost the end of the log.
+     */
     void stoppedCleanly() {
-        folder.stoppedCleanly();
+        if (folder.identity().stoppedCleanly() || control.hasReachedController()) {
+            folder.stoppedCleanly();
+        }
     }
 
     @Override

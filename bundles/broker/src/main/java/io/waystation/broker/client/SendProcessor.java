@@ -1,5 +1,6 @@
 package io.waystation.broker.client;
 
+import io.waystation.broker.client.resend.SendDeduplicator;
 import io.waystation.broker.group.ConsumerGroupSettings;
 import io.waystation.broker.group.KeyHash;
 import io.waystation.broker.group.MessageDraft;
@@ -41,14 +42,17 @@ final class SendProcessor {
 
     private final BrokerContext context;
     private final Sessions sessions;
-    private final Resends resends;
+    private final SendDeduplicator resends;
     private final SendForwarder forwarder;
 
     /** What properties may take, with room for what the broker adds. */
     private final int propertiesBytesMax;
 
     SendProcessor(
-            BrokerContext context, Sessions sessions, Resends resends, SendForwarder forwarder) {
+            BrokerContext context,
+            Sessions sessions,
+            SendDeduplicator resends,
+            SendForwarder forwarder) {
         this.context = context;
         this.sessions = sessions;
         this.resends = resends;
@@ -67,12 +71,10 @@ final class SendProcessor {
                     && forwarder.forward(channel, request)) {
                 return;
             }
-            RemotingCommand known = resends.answer(request, header);
-            if (known != null) {
-                channel.respond(known);
+            PendingSend pending = accept(channel, request, header);
+            if (resends.respondIfDuplicate(channel, request, header, pending)) {
                 return;
             }
-            PendingSend pending = accept(channel, request, header);
             request.retain();
             context.engine().send(pending);
         } catch (WireException e) {

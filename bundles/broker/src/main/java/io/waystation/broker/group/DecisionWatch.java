@@ -13,6 +13,7 @@ import io.waystation.spi.replication.GroupOptions;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,6 +28,8 @@ final class DecisionWatch implements Mastership {
     private volatile @Nullable GroupDecision latest;
     private volatile @Nullable Orders orders;
     private volatile boolean isAsked;
+    private volatile @Nullable SelfElectedReplica selfElected;
+    private volatile List<NodeId> desiredMembers = List.of();
 
     /**
      * What is wanted of the group.
@@ -66,6 +69,23 @@ final class DecisionWatch implements Mastership {
         return isAsked ? null : Map.of();
     }
 
+    /**
+     * Whether these nodes are a majority of a self-electing group; false while its members are
+     * unknown.
+     */
+    boolean isQuorum(Set<NodeId> nodes) {
+        List<NodeId> members = desiredMembers;
+        return members.stream().filter(nodes::contains).count() > members.size() / 2;
+    }
+
+    /** Transfers leadership if this replica leads a self-electing group. */
+    void handOverSelfElected(@Nullable NodeId to) {
+        SelfElectedReplica replica = selfElected;
+        if (replica != null) {
+            replica.handOver(to);
+        }
+    }
+
     private void order(Map<String, String> options, Era era) {
         Orders now = new Orders(options, era);
         if (!now.equals(orders)) {
@@ -93,6 +113,7 @@ final class DecisionWatch implements Mastership {
 
     @Override
     public void takeOrders(SelfElectedReplica replica) {
+        selfElected = replica;
         isAsked = controller != Mastership.NONE;
         controller.takeOrders(
                 new SelfElectedReplica() {
@@ -103,6 +124,7 @@ final class DecisionWatch implements Mastership {
 
                     @Override
                     public void want(GroupWish wish) {
+                        desiredMembers = wish.members();
                         replica.want(wish);
                         order(wish.options(), wish.era());
                     }

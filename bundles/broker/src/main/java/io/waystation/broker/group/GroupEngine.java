@@ -270,6 +270,11 @@ public final class GroupEngine {
         return retention.holds();
     }
 
+    /** Returns the controls of this replica's part in replication. */
+    public ReplicaControl control() {
+        return new ReplicaControl(participation, executor, this::post);
+    }
+
     /** Returns the alarms of this replica. */
     public GroupAlarms alarms() {
         return participation.alarms();

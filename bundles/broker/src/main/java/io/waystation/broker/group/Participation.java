@@ -47,6 +47,8 @@ final class Participation {
     private volatile @Nullable AttachedReplica attached;
 
     private @Nullable Runnable stopped;
+    private boolean isBarred;
+    private volatile boolean hasReachedController;
 
     /** What the engine does about it; on the executor. */
     interface Duties {
@@ -109,6 +111,22 @@ final class Participation {
 
     GroupAlarms alarms() {
         return alarms;
+    }
+
+    @Nullable AttachedReplica attached() {
+        return attached;
+    }
+
+    boolean hasReachedController() {
+        return hasReachedController;
+    }
+
+    /** From now on this replica does not serve as master, even if its strategy elects it. */
+    void barFromMastership() {
+        isBarred = true;
+        if (role == Role.MASTER) {
+            becomeSlave(term, null);
+        }
     }
 
     Role role() {
@@ -215,6 +233,7 @@ final class Participation {
         if (orders == null) {
             return;
         }
+        hasReachedController = true;
         try {
             change.obey(orders);
         } catch (RuntimeException e) {
@@ -329,7 +348,7 @@ final class Participation {
 
     private void becomeMaster(Term newTerm) {
         AttachedReplica ruling = attached;
-        if (ruling == null || role == Role.STOPPED) {
+        if (ruling == null || role == Role.STOPPED || isBarred) {
             return;
         }
         if (role == Role.MASTER) {

@@ -52,7 +52,11 @@ public interface MessageLog {
         force(durable);
     }
 
-    /** The last frame that was applied; 0 where that is not known. */
+    /**
+     * The last frame known to have been applied, and so the lowest index that {@link
+     * #truncateSuffix} accepts; 0 if unknown. After a crash it can be ahead of the store's applied
+     * index.
+     */
     default long appliedIndex() {
         return 0;
     }

@@ -38,6 +38,16 @@ public interface Replica extends AutoCloseable {
      */
     void propose(Term term, BatchRecord record);
 
+    /**
+     * Checks that a record proposed now would be accepted. The broker calls it on the master before
+     * it acknowledges a repeated send without writing it again.
+     *
+     * @throws io.waystation.spi.WaystationException {@code RETRY} if writes are refused
+     */
+    default void checkWritable(Term term) {
+        // For strategies whose committed records always have the promised durability.
+    }
+
     /** A message from the same group's replica on another node. */
     void receive(NodeId from, ByteBuffer message);
 

@@ -122,12 +122,13 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
 
     @Override
     public long appliedIndex() {
-        return sources.progress().appliedIndex();
+        // Segments are written before the state, so a crash or a snapshot can leave them ahead.
+        return Math.max(sources.progress().appliedIndex(), sources.segments().end().index());
     }
 
     @Override
     public void truncateSuffix(long lastIndexKept) {
-        long needed = Math.max(sources.progress().appliedIndex(), sources.segments().end().index());
+        long needed = appliedIndex();
         Check.that(
                 lastIndexKept >= needed,
                 "truncated behind %s, applied up to %s",

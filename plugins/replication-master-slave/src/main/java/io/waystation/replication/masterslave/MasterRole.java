@@ -115,7 +115,7 @@ final class MasterRole implements Role {
     /**
      * @throws WaystationException ({@code RETRY}) when the promise could not be held
      */
-    void propose(Term inTerm, BatchRecord record) {
+    void checkWritable(Term inTerm) {
         if (!isRuling || !inTerm.equals(term)) {
             throw new WaystationException(Category.RETRY, "Not master in term " + inTerm);
         }
@@ -125,6 +125,11 @@ final class MasterRole implements Role {
         if (isFenced()) {
             throw new WaystationException(Category.RETRY, noLease());
         }
+    }
+
+    /** Appends and replicates a record, or throws as {@link #checkWritable} does. */
+    void propose(Term inTerm, BatchRecord record) {
+        checkWritable(inTerm);
         if (record.endPosition() >= inSync.confirmed().reach().limit()) {
             // It is moved on long before that, by any controller that still knows this master.
             throw new WaystationException(Category.RETRY, noLease());

@@ -55,10 +55,19 @@ final class MasterSlaveReplica implements Replica {
 
     @Override
     public void propose(Term term, BatchRecord record) {
+        master(term).propose(term, record);
+    }
+
+    @Override
+    public void checkWritable(Term term) {
+        master(term).checkWritable(term);
+    }
+
+    private MasterRole master(Term term) {
         if (!(role instanceof MasterRole master)) {
             throw new WaystationException(Category.RETRY, "Not master in term " + term);
         }
-        master.propose(term, record);
+        return master;
     }
 
     @Override

@@ -64,6 +64,11 @@ final class RawClient implements AutoCloseable {
     }
 
     RemotingCommand send(String topic, String body, String properties) throws Exception {
+        return send(topic, body.getBytes(StandardCharsets.UTF_8), properties, false);
+    }
+
+    RemotingCommand send(String topic, byte[] body, String properties, boolean isBatch)
+            throws Exception {
         RemotingCommand answer =
                 call(
                         RemotingCommand.request(RequestCode.SEND_MESSAGE_V2)
@@ -78,8 +83,8 @@ final class RawClient implements AutoCloseable {
                                 .add("h", 0)
                                 .add("i", properties)
                                 .add("j", 0)
-                                .add("m", false)
-                                .withBody(body.getBytes(StandardCharsets.UTF_8)));
+                                .add("m", isBatch)
+                                .withBody(body));
         answer.release();
         return answer;
     }

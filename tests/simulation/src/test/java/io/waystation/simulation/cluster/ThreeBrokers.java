@@ -57,7 +57,7 @@ final class ThreeBrokers implements AutoCloseable {
     private static final long MASTER_ID = 0;
 
     /** Only against waiting for ever. */
-    private static final long WAIT_S = 180;
+    private static final long WAIT_S = Long.getLong("waystation.waitS", 180);
 
     /** Who is connected stays in sync though the machine stands still for a while. */
     private static final GroupOptions PATIENT =
@@ -121,6 +121,16 @@ final class ThreeBrokers implements AutoCloseable {
     /** The broker as it is before it has heard of others. */
     Broker start(NodeId node) {
         heal(node);
+        return open(node);
+    }
+
+    /** Starts a node that reaches neither the controller nor the other replicas. */
+    void startPartitioned(NodeId node) {
+        cut(node);
+        open(node);
+    }
+
+    private Broker open(NodeId node) {
         NodeTransport transport = network.transport(node);
         List<ReplicationStrategy> there =
                 strategies.stream().map(strategy -> strategy.apply(transport)).toList();

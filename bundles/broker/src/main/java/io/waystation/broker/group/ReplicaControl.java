@@ -1,0 +1,75 @@
+package io.waystation.broker.group;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.env.SerialExecutor;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Queries and restricts this replica's part in replication. Thread-safe; never blocks. */
+public final class ReplicaControl {
+    private final Participation participation;
+    private final SerialExecutor executor;
+    private final Posts posts;
+
+    ReplicaControl(Participation participation, SerialExecutor executor, Posts posts) {
+        this.participation = participation;
+        this.executor = executor;
+        this.posts = posts;
+    }
+
+    /** Whether the controller has responded to this replica since its store was opened. */
+    public boolean hasReachedController() {
+        return participation.hasReachedController();
+    }
+
+    /**
+     * Runs the action on the group's executor if a write would be accepted now; otherwise reports
+     * the refusal that the write would get.
+     */
+    public void whenWritable(Runnable action, Consumer<Refusal> refused) {
+        posts.post(
+                () -> {
+                    try {
+                        Objects.requireNonNull(participation.attached())
+                                .replica()
+                                .checkWritable(participation.term());
+                    } catch (WaystationException e) {
+                        refused.accept(
+                                new Refusal(Refusal.Reason.BUSY, String.valueOf(e.getMessage())));
+                        return;
+                    }
+                    action.run();
+                },
+                refused);
+    }
+
+    /**
+     * Takes a replica with wrong data out of the group. It never serves as master again. If the
+     * replicas elect their own master, it keeps its vote until the others have a quorum without it,
+     * because a rebuilt replica needs that quorum to rejoin. Call repeatedly until it has stopped.
+     *
+     * @param successor takes over if this replica wins such an election meanwhile; null if none is
+     *     known
+     * @param healthy the other replicas that are in sync and have correct data
+     * @param whenStopped called on the group's executor if the log is no longer written
+     */
+    public void withdraw(@Nullable NodeId successor, Set<NodeId> healthy, Runnable whenStopped) {
+        executor.execute(
+                () -> {
+                    participation.barFromMastership();
+                    AttachedReplica attached = participation.attached();
+                    if (attached != null
+                            && attached.strategy().isSelfElected()
+                            && !attached.decisions().isQuorum(healthy)) {
+                        attached.decisions().handOverSelfElected(successor);
+                    } else if (attached != null || participation.isStopped()) {
+                        participation.stop(whenStopped);
+                    }
+                });
+    }
+}
