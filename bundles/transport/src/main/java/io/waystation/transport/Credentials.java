@@ -1,6 +1,7 @@
 package io.waystation.transport;
 
 import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.FeatureLevel;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,7 @@ import javax.crypto.spec.SecretKeySpec;
  */
 final class Credentials {
     static final int MAGIC = 0x57535431;
-    static final short VERSION = 1;
+
     static final int CHALLENGE_BYTES = 32;
     static final int PROOF_BYTES = 32;
 
@@ -47,14 +48,17 @@ final class Credentials {
         key = new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), ALGORITHM);
     }
 
-    /** Magic (4 bytes), version (2), challenge (32), length of the node id (1), node id. */
+    /**
+     * Magic (4 bytes), highest supported feature level (2), challenge (32), length of the node id
+     * (1), node id.
+     */
     byte[] hello() {
         byte[] challenge = new byte[CHALLENGE_BYTES];
         random.nextBytes(challenge);
         byte[] id = self.value().getBytes(StandardCharsets.US_ASCII);
         return ByteBuffer.allocate(Integer.BYTES + Short.BYTES + CHALLENGE_BYTES + 1 + id.length)
                 .putInt(MAGIC)
-                .putShort(VERSION)
+                .putShort((short) FeatureLevel.LATEST.number())
                 .put(challenge)
                 .put((byte) id.length)
                 .put(id)

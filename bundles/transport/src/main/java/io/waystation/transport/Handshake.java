@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.transport.Credentials.Side;
 
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,10 @@ final class Handshake extends ByteToMessageDecoder {
         boolean isConnected(NodeId peer);
 
         /** Both agree: what comes next are frames. */
-        void agreed(Channel channel, NodeId peer);
+        void agreed(Channel channel, NodeId peer, FeatureLevel supported);
+
+        /** Returns the feature level that a peer must support. */
+        FeatureLevel requiredLevel();
 
         /** The connection is being closed. */
         void refused(Channel channel, String why);
@@ -57,6 +61,7 @@ final class Handshake extends ByteToMessageDecoder {
     private final byte[] said;
     private byte[] heard = {};
     private @Nullable NodeId peer;
+    private FeatureLevel peerLevel = FeatureLevel.V1;
     private Expected expected = Expected.HELLO;
     private @Nullable Future<?> timeout;
 
@@ -118,12 +123,13 @@ final class Handshake extends ByteToMessageDecoder {
         if (in.readableBytes() < HELLO_BYTES + 1 + idBytes) {
             return;
         }
-        if (version < Credentials.VERSION) {
+        if (version < FeatureLevel.V1.number()) {
             refuse(context, "speaks version " + version + " of the protocol");
             return;
         }
         heard = new byte[HELLO_BYTES + 1 + idBytes];
         in.readBytes(heard);
+        peerLevel = new FeatureLevel(version);
         byte[] proof = credentials.proof(own, said, heard);
         context.writeAndFlush(Unpooled.wrappedBuffer(proof), context.voidPromise());
         expected = Expected.PROOF;
@@ -162,6 +168,16 @@ final class Handshake extends ByteToMessageDecoder {
         if (dialled != null && !dialled.equals(node)) {
             return "says that it is " + node + ", which should not be there (cluster.nodes)";
         }
+        FeatureLevel required = outcome.requiredLevel();
+        if (!peerLevel.isAtLeast(required)) {
+            return "(node "
+                    + node
+                    + ") runs an older release that supports feature level "
+                    + peerLevel
+                    + ", but the cluster is at level "
+                    + required
+                    + ": upgrade that node";
+        }
         boolean isOutOfTurn = nodes.isDialled(node) == (dialled == null);
         if (isOutOfTurn && outcome.isConnected(node)) {
             return "says that it is " + node + ", to which there is a connection";
@@ -179,7 +195,7 @@ final class Handshake extends ByteToMessageDecoder {
             return;
         }
         end();
-        outcome.agreed(context.channel(), node);
+        outcome.agreed(context.channel(), node, peerLevel);
         // Hands on what was read behind the agreement.
         context.pipeline().remove(this);
     }

@@ -20,9 +20,11 @@ import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
+import io.waystation.transport.features.PeerLevels;
 
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,7 @@ public final class TcpTransport implements NodeTransport, AutoCloseable {
     private final ClusterNodes nodes;
     private final Credentials credentials;
     private final int silenceMsMax;
+    private final PeerLevels peerLevels;
     private final EventLoopGroup threads =
             new MultiThreadIoEventLoopGroup(
                     1, new DefaultThreadFactory("transport", true), NioIoHandler.newFactory());
@@ -78,8 +81,13 @@ public final class TcpTransport implements NodeTransport, AutoCloseable {
     private final List<Dialer> dialers = new ArrayList<>();
 
     private TcpTransport(
-            ClusterNodes nodes, InetSocketAddress address, String secret, int silenceMsMax) {
+            ClusterNodes nodes,
+            InetSocketAddress address,
+            String secret,
+            int silenceMsMax,
+            PeerLevels peerLevels) {
         this.nodes = nodes;
+        this.peerLevels = peerLevels;
         this.silenceMsMax = silenceMsMax;
         credentials = new Credentials(nodes.self(), secret);
         ChannelFuture bound = bind(address).awaitUninterruptibly();
@@ -115,10 +123,20 @@ public final class TcpTransport implements NodeTransport, AutoCloseable {
      */
     static TcpTransport start(
             ClusterNodes nodes, InetSocketAddress address, String secret, int silenceMsMax) {
+        return start(nodes, address, secret, silenceMsMax, new PeerLevels(() -> FeatureLevel.V1));
+    }
+
+    /** Starts a transport that refuses peers below the level that {@code peerLevels} requires. */
+    static TcpTransport start(
+            ClusterNodes nodes,
+            InetSocketAddress address,
+            String secret,
+            int silenceMsMax,
+            PeerLevels peerLevels) {
         if (secret.isEmpty()) {
             nodes.checkLoopback(address.getHostString());
         }
-        return new TcpTransport(nodes, address, secret, silenceMsMax);
+        return new TcpTransport(nodes, address, secret, silenceMsMax, peerLevels);
     }
 
     private ChannelFuture bind(InetSocketAddress address) {
@@ -196,7 +214,14 @@ public final class TcpTransport implements NodeTransport, AutoCloseable {
         }
 
         @Override
-        public void agreed(Channel channel, NodeId peer) {
+        public FeatureLevel requiredLevel() {
+            return peerLevels.required();
+        }
+
+        @Override
+        public void agreed(Channel channel, NodeId peer, FeatureLevel supported) {
+            Runnable onClose = peerLevels.connected(peer, supported);
+            channel.closeFuture().addListener(closed -> onClose.run());
             strangers.remove(channel);
             Link link = new Link(channel, peer, silenceMsMax, switchboard, refusals);
             channel.pipeline()

@@ -1,25 +1,34 @@
 package io.waystation.transport;
 
 import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.ClusterUpgrade;
+import io.waystation.spi.cluster.UpgradeStatus;
+import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
+import io.waystation.transport.features.NodeFeatures;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Set;
 
-/** Offers this node's transport. */
+/** Provides this node's transport, and the feature level that is negotiated over it. */
 @Component(
         immediate = true,
         configurationPid = {"io.waystation.node", "io.waystation.transport"},
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class TransportComponent implements NodeTransport {
+public final class TransportComponent implements NodeTransport, ClusterUpgrade {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TransportComponent.class);
 
     /** Of the node; DS turns {@code _} into {@code .}. */
     public @interface Settings {
@@ -41,12 +50,21 @@ public final class TransportComponent implements NodeTransport {
     }
 
     private final NodeTransport transport;
+    private final NodeFeatures features;
 
     @Activate
     public TransportComponent(Settings settings) {
         NodeId self = new NodeId(settings.node_id());
+        boolean isStandalone = settings.cluster_nodes().length == 0;
+        features =
+                new NodeFeatures(
+                        self,
+                        Path.of(settings.data_folder()),
+                        isStandalone,
+                        new ThreadEnvironment(
+                                (name, e) -> LOG.error("A task of {} failed", name, e)));
         transport =
-                settings.cluster_nodes().length == 0
+                isStandalone
                         ? new AloneTransport(self)
                         : TcpTransport.start(
                                 ClusterNodes.parse(
@@ -56,7 +74,26 @@ public final class TransportComponent implements NodeTransport {
                                 new InetSocketAddress(
                                         settings.bind_address(), settings.transport_port()),
                                 settings.cluster_secret(),
-                                TcpTransport.SILENCE_MS_MAX);
+                                TcpTransport.SILENCE_MS_MAX,
+                                features.peers());
+        if (!isStandalone) {
+            features.start(transport);
+        }
+    }
+
+    @Override
+    public ClusterFeatures features() {
+        return features;
+    }
+
+    @Override
+    public UpgradeStatus status(Set<NodeId> ignored) {
+        return features.status(ignored);
+    }
+
+    @Override
+    public UpgradeStatus finalizeUpgrade(Set<NodeId> ignored) {
+        return features.finalizeUpgrade(ignored);
     }
 
     @Override
@@ -81,6 +118,7 @@ public final class TransportComponent implements NodeTransport {
 
     @Deactivate
     public void close() {
+        features.close();
         if (transport instanceof TcpTransport tcp) {
             tcp.close();
         }

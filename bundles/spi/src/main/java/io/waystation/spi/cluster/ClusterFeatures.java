@@ -7,9 +7,9 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.Optional;
 
 /**
- * The active feature level and the id of this node's cluster. Available as an OSGi service and from
- * {@code NodeEnvironment.features()}. Thread-safe and non-blocking; cheap enough to query per
- * request.
+ * The active feature level and the id of this node's cluster. Available from {@code
+ * NodeTransport.features()} and {@code NodeEnvironment.features()}. Thread-safe and non-blocking;
+ * cheap enough to query per request.
  *
  * <p>Check the level before <em>writing or sending</em> a format that an earlier release cannot
  * read. Never check it when reading or applying: nodes learn of a new level at slightly different

@@ -1,0 +1,50 @@
+package io.waystation.spi.cluster;
+
+import io.waystation.spi.WaystationException;
+
+/** Checks the version of stored or received data, and tells newer data from invalid data. */
+public final class FormatVersion {
+
+    private FormatVersion() {}
+
+    /**
+     * Rejects data of a newer release. Verify the data's checksum first, so that a damaged version
+     * field is reported as damage.
+     *
+     * @param what the subject of the error message, such as {@code "The journal"}
+     * @param supported the highest version that this release reads
+     * @throws WaystationException of the given category if {@code found} is higher
+     */
+    public static void rejectNewer(
+            WaystationException.Category category, String what, int found, int supported) {
+        if (found > supported) {
+            throw new WaystationException(
+                    category,
+                    what
+                            + " was written by a newer release of Waystation (format version "
+                            + found
+                            + "; this release reads up to version "
+                            + supported
+                            + "). Install the newer release on this node.");
+        }
+    }
+
+    /**
+     * Checks a format of which this release knows exactly one version.
+     *
+     * @throws WaystationException ({@code ERROR}) if {@code found} is any other version
+     */
+    public static void check(String what, int found, int supported) {
+        if (found != supported) {
+            rejectNewer(WaystationException.Category.ERROR, what, found, supported);
+            throw new WaystationException(
+                    WaystationException.Category.ERROR,
+                    what
+                            + " has the unsupported format version "
+                            + found
+                            + "; expected "
+                            + supported
+                            + ".");
+        }
+    }
+}

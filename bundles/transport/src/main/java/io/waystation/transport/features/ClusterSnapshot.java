@@ -1,0 +1,156 @@
+package io.waystation.transport.features;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.cluster.UpgradeStatus;
+import io.waystation.spi.cluster.UpgradeStatus.NodeLevels;
+import io.waystation.transport.features.FeatureState.Stage;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * What a node knows about its cluster at one instant, and the rules that apply to it. No I/O.
+ *
+ * @param own this node's state and all nodes that it knows
+ * @param supported the highest level of each connected node, including this one
+ * @param announced the last announcement of each connected node, including this one; nodes of the
+ *     first release send none
+ */
+record ClusterSnapshot(
+        Announcement own,
+        Map<NodeId, FeatureLevel> supported,
+        Map<NodeId, Announcement> announced) {
+
+    private static final Comparator<FeatureState> BY_LEVEL =
+            Comparator.comparingInt(state -> state.level().number());
+
+    /** Returns the state that this node must move to without an operator's request. */
+    FeatureState next() {
+        FeatureState current = own.state();
+        if (current.stage() == Stage.JOINING) {
+            return join();
+        }
+        // Only an operator's decision spreads to members: a node that was created at a higher
+        // level must not finalize the cluster that it is connected to.
+        return states().filter(
+                        state -> state.stage() == Stage.FINALIZED && !state.conflictsWith(current))
+                .filter(state -> !current.level().isAtLeast(state.level()))
+                .filter(state -> FeatureLevel.LATEST.isAtLeast(state.level()))
+                .max(BY_LEVEL)
+                .orElse(current);
+    }
+
+    private FeatureState join() {
+        Optional<FeatureState> existing =
+                states().filter(state -> state.stage() != Stage.JOINING).max(BY_LEVEL);
+        if (existing.isPresent()) {
+            return existing.filter(state -> FeatureLevel.LATEST.isAtLeast(state.level()))
+                    .orElse(own.state());
+        }
+        if (supported.containsValue(FeatureLevel.V1)) {
+            return own.state().with(Stage.MEMBER, FeatureLevel.V1);
+        }
+        // With identical node lists, every node that creates the cluster computes the same state.
+        boolean isNewCluster =
+                announced.keySet().equals(own.nodes())
+                        && announced.values().stream()
+                                .allMatch(each -> each.nodes().equals(own.nodes()));
+        return isNewCluster
+                ? identity().with(Stage.MEMBER, states().min(BY_LEVEL).orElseThrow().level())
+                : own.state();
+    }
+
+    /** Returns the state that an operator's finalization leads to. */
+    FeatureState finalized() {
+        boolean isStandalone = own.state().stage() == Stage.STANDALONE;
+        return identity()
+                .with(isStandalone ? Stage.STANDALONE : Stage.FINALIZED, FeatureLevel.LATEST);
+    }
+
+    /** Returns the state that holds the cluster's id, or else the winning proposal. */
+    private FeatureState identity() {
+        return states().filter(state -> state.clusterId().isPresent())
+                .min(FeatureState.OLDEST_FIRST)
+                .or(() -> states().min(FeatureState.OLDEST_FIRST))
+                .orElseThrow();
+    }
+
+    private Stream<FeatureState> states() {
+        return announced.values().stream().map(Announcement::state);
+    }
+
+    UpgradeStatus status(Set<NodeId> ignored) {
+        Set<NodeId> nodes = new TreeSet<>(own.nodes());
+        nodes.addAll(supported.keySet());
+        announced.values().forEach(each -> nodes.addAll(each.nodes()));
+        List<String> blockers = new ArrayList<>();
+        ignored.stream()
+                .sorted()
+                .filter(node -> !nodes.contains(node))
+                .forEach(
+                        node -> blockers.add("Node " + node + " is not a member of this cluster."));
+        nodes.forEach(node -> blocker(node, ignored.contains(node)).ifPresent(blockers::add));
+        return new UpgradeStatus(
+                idOf(own.state()),
+                own.state().activeLevel().number(),
+                FeatureLevel.LATEST.number(),
+                nodes.stream().map(this::levels).toList(),
+                blockers);
+    }
+
+    private Optional<String> blocker(NodeId node, boolean isIgnored) {
+        FeatureLevel level = supported.get(node);
+        if (level != null && !level.isAtLeast(FeatureLevel.LATEST)) {
+            return Optional.of(
+                    "Node "
+                            + node
+                            + " runs an older release (feature level "
+                            + level
+                            + "): upgrade it first.");
+        }
+        Announcement announcement = announced.get(node);
+        if (level == null || announcement == null) {
+            boolean isAlreadyFinal = own.state().activeLevel().equals(FeatureLevel.LATEST);
+            return isIgnored || isAlreadyFinal
+                    ? Optional.empty()
+                    : Optional.of(
+                            "Node "
+                                    + node
+                                    + " is unreachable: start it, or use --ignore-node if it has"
+                                    + " been retired.");
+        }
+        return announcement.state().conflictsWith(identity())
+                ? Optional.of(
+                        "Node "
+                                + node
+                                + " belongs to another cluster ("
+                                + announcement.state().id()
+                                + ").")
+                : Optional.empty();
+    }
+
+    private NodeLevels levels(NodeId node) {
+        FeatureLevel level = supported.get(node);
+        Announcement announcement = announced.get(node);
+        if (level != null && announcement != null) {
+            FeatureState state = announcement.state();
+            return new NodeLevels(
+                    node.value(), true, state.activeLevel().number(), level.number(), idOf(state));
+        }
+        return FeatureLevel.V1.equals(level)
+                ? new NodeLevels(node.value(), true, 1, 1, "")
+                : new NodeLevels(node.value(), false, 0, 0, "");
+    }
+
+    private static String idOf(FeatureState state) {
+        return state.clusterId().map(ClusterId::value).orElse("");
+    }
+}

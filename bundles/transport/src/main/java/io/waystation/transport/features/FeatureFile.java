@@ -1,0 +1,90 @@
+package io.waystation.transport.features;
+
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.file.DurableFiles;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Stores a node's {@link FeatureState} in {@code data/cluster.properties}. Not thread-safe. */
+final class FeatureFile {
+
+    /** The first release wrote no such file, but left at least one of these. */
+    private static final List<String> EXISTING_DATA =
+            List.of("groups", "controller", "management", "cluster-nodes");
+
+    /** Left by {@code waystation backup restore} in a home that has never run. */
+    private static final String NEW_NODE_MARKER = "new-node";
+
+    private final Path data;
+    private final Path file;
+
+    FeatureFile(Path data) {
+        this.data = data;
+        this.file = data.resolve("cluster.properties");
+    }
+
+    /** Returns whether no release has run on this data directory. */
+    boolean isNewNode() {
+        return Files.exists(data.resolve(NEW_NODE_MARKER))
+                || EXISTING_DATA.stream().map(data::resolve).noneMatch(Files::exists);
+    }
+
+    /**
+     * Reads the state, if there is one.
+     *
+     * @throws WaystationException ({@code FATAL}) if it is unreadable or of a newer release
+     */
+    Optional<FeatureState> read() {
+        if (Files.notExists(file)) {
+            return Optional.empty();
+        }
+        FeatureLevel level;
+        try {
+            Fields fields = new Fields(Files.readString(file));
+            level = fields.level("featureLevel");
+            if (FeatureLevel.LATEST.isAtLeast(level)) {
+                return Optional.of(FeatureState.decode(fields));
+            }
+        } catch (IOException | WaystationException e) {
+            throw new WaystationException(
+                    Category.FATAL,
+                    "Cannot read "
+                            + file
+                            + ": "
+                            + e.getMessage()
+                            + ". Copy it from another node of the cluster, or delete it and run"
+                            + " 'waystation cluster finalize-upgrade'.",
+                    e);
+        }
+        throw new WaystationException(
+                Category.FATAL,
+                data
+                        + " was written by a newer release of Waystation (feature level "
+                        + level
+                        + "; this release supports up to level "
+                        + FeatureLevel.LATEST
+                        + "). Install the newer release on this node.");
+    }
+
+    /**
+     * Replaces the state atomically and durably.
+     *
+     * @throws WaystationException ({@code RETRY}) if the file cannot be written
+     */
+    void write(FeatureState state) {
+        try {
+            String text = "# Written by Waystation. Do not edit.\n" + state.encode();
+            DurableFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
+            Files.deleteIfExists(data.resolve(NEW_NODE_MARKER));
+        } catch (IOException e) {
+            throw new WaystationException(Category.RETRY, "Cannot write " + file + ": " + e, e);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.waystation.transport.features;
+
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.cluster.FeatureLevel;
+
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * What a node stores and announces about its cluster.
+ *
+ * @param level the active level; while {@link Stage#JOINING}, the level that the node proposes
+ * @param id the cluster id; below active level 2, the id that the node proposes
+ * @param createdMs when the id was generated, in milliseconds since the epoch
+ */
+record FeatureState(Stage stage, FeatureLevel level, ClusterId id, long createdMs) {
+
+    /** The oldest proposal wins, so a standalone node that grows into a cluster keeps its id. */
+    static final Comparator<FeatureState> OLDEST_FIRST =
+            Comparator.comparingLong(FeatureState::createdMs)
+                    .thenComparing(state -> state.id().value());
+
+    /** How the node came by its level. The names are part of the stored format. */
+    enum Stage {
+        /** The node belongs to no cluster. */
+        STANDALONE,
+        /** The node does not know yet whether it forms a new cluster or joins an existing one. */
+        JOINING,
+        /** The cluster has had this level since it was created. */
+        MEMBER,
+        /** An operator raised the cluster to this level. */
+        FINALIZED
+    }
+
+    FeatureLevel activeLevel() {
+        return stage == Stage.JOINING ? FeatureLevel.V1 : level;
+    }
+
+    Optional<ClusterId> clusterId() {
+        return activeLevel().isAtLeast(FeatureLevel.V2) ? Optional.of(id) : Optional.empty();
+    }
+
+    /** Returns whether the two states belong to different clusters. */
+    boolean conflictsWith(FeatureState other) {
+        return clusterId().isPresent() && other.clusterId().isPresent() && !id.equals(other.id);
+    }
+
+    FeatureState with(Stage nextStage, FeatureLevel nextLevel) {
+        return new FeatureState(nextStage, nextLevel, id, createdMs);
+    }
+
+    String encode() {
+        return "stage="
+                + stage
+                + "\nfeatureLevel="
+                + level
+                + "\nclusterId="
+                + id
+                + "\ncreatedMs="
+                + createdMs
+                + "\n";
+    }
+
+    static FeatureState decode(Fields fields) {
+        return new FeatureState(
+                fields.get("stage", Stage::valueOf),
+                fields.level("featureLevel"),
+                fields.get("clusterId", ClusterId::new),
+                fields.get("createdMs", Long::valueOf));
+    }
+}

@@ -1,0 +1,305 @@
+package io.waystation.transport.features;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.cluster.ClusterUpgrade;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.cluster.UpgradeStatus;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.NodeChannel;
+import io.waystation.spi.transport.NodeTransport;
+import io.waystation.transport.features.FeatureState.Stage;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps this node's feature level and cluster id in step with its cluster. A new state is stored
+ * before it is used or announced. Thread-safe; the transport's I/O thread never takes the lock.
+ */
+public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeFeatures.class);
+    private static final String CHANNEL = "features";
+    private static final long ANNOUNCE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CONFIRM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final int TASKS_MAX = 1_000;
+
+    private final NodeId self;
+    private final FeatureFile file;
+    private final NodeEnvironment environment;
+    private final PeerLevels peers = new PeerLevels(this::level);
+    private final Map<NodeId, Announcement> announcements = new ConcurrentHashMap<>();
+    private volatile FeatureState state;
+    private volatile @Nullable Exchange exchange;
+
+    // Guarded by this:
+    private boolean hasWriteFailed;
+
+    /**
+     * Loads or creates the state. Call it before anything else writes to the data directory.
+     *
+     * @throws WaystationException ({@code FATAL}) if the state is unreadable or of a newer release
+     */
+    public NodeFeatures(NodeId self, Path data, boolean isStandalone, NodeEnvironment environment) {
+        this.self = self;
+        this.environment = environment;
+        file = new FeatureFile(data);
+        Optional<FeatureState> stored = file.read();
+        FeatureState loaded = stored.orElseGet(this::initialState);
+        Stage inCluster = loaded.stage() == Stage.STANDALONE ? Stage.JOINING : loaded.stage();
+        FeatureState first =
+                loaded.with(isStandalone ? Stage.STANDALONE : inCluster, loaded.level());
+        // A full disk must not prevent the start, but a level that was never stored is not used.
+        state = stored.isPresent() ? first : first.with(first.stage(), FeatureLevel.V1);
+        if (stored.equals(Optional.of(first))) {
+            logState();
+        } else {
+            tryMoveTo(first);
+        }
+    }
+
+    private FeatureState initialState() {
+        ClusterId id = ClusterId.generate(new SecureRandom());
+        long nowMs = environment.clock().wallMs();
+        return file.isNewNode()
+                ? new FeatureState(Stage.JOINING, FeatureLevel.LATEST, id, nowMs)
+                : new FeatureState(Stage.MEMBER, FeatureLevel.V1, id, nowMs);
+    }
+
+    /** Returns the object in which the transport records its handshakes. */
+    public PeerLevels peers() {
+        return peers;
+    }
+
+    /** Starts exchanging announcements. Call it once, and only on a cluster node. */
+    public synchronized void start(NodeTransport transport) {
+        exchange = new Exchange(transport);
+        reconcile();
+    }
+
+    @Override
+    public FeatureLevel level() {
+        return state.activeLevel();
+    }
+
+    @Override
+    public Optional<ClusterId> clusterId() {
+        return state.clusterId();
+    }
+
+    @Override
+    public String refusal(FeatureLevel required, String feature) {
+        return state.stage() == Stage.JOINING
+                ? feature
+                        + " requires feature level "
+                        + required
+                        + ", but node "
+                        + self
+                        + " has not joined its cluster yet. Start all nodes and check 'waystation"
+                        + " cluster status'."
+                : ClusterFeatures.super.refusal(required, feature);
+    }
+
+    @Override
+    public UpgradeStatus status(Set<NodeId> ignored) {
+        return snapshot().status(ignored);
+    }
+
+    @Override
+    public synchronized UpgradeStatus finalizeUpgrade(Set<NodeId> ignored) {
+        ClusterSnapshot snapshot = snapshot();
+        List<String> blockers = snapshot.status(ignored).blockers();
+        Check.input(
+                blockers.isEmpty(), "Cannot finalize the upgrade. %s", String.join(" ", blockers));
+        moveTo(snapshot.finalized());
+        awaitConfirmation(snapshot.announced().keySet());
+        return status(ignored);
+    }
+
+    private synchronized void awaitConfirmation(Set<NodeId> nodes) {
+        Set<NodeId> pending = new TreeSet<>(nodes);
+        long deadlineNs = environment.clock().monotonicNs() + CONFIRM_TIMEOUT_NS;
+        while (true) {
+            snapshot()
+                    .announced()
+                    .forEach(
+                            (node, announcement) -> {
+                                if (announcement
+                                        .state()
+                                        .activeLevel()
+                                        .isAtLeast(FeatureLevel.LATEST)) {
+                                    pending.remove(node);
+                                }
+                            });
+            if (pending.isEmpty()) {
+                return;
+            }
+            long remainingNs = deadlineNs - environment.clock().monotonicNs();
+            if (remainingNs <= 0 || Thread.currentThread().isInterrupted()) {
+                throw new WaystationException(
+                        Category.RETRY,
+                        "The upgrade is finalized on node "
+                                + self
+                                + ", but nodes "
+                                + pending
+                                + " have not confirmed it. They follow automatically; check their"
+                                + " logs and do not downgrade them.");
+            }
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, remainingNs);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private ClusterSnapshot snapshot() {
+        Exchange running = exchange;
+        Announcement own =
+                new Announcement(state, running == null ? Set.of(self) : running.transport.nodes());
+        Map<NodeId, FeatureLevel> supported = peers.supported();
+        supported.put(self, FeatureLevel.LATEST);
+        Map<NodeId, Announcement> announced = new TreeMap<>(announcements);
+        announced.put(self, own);
+        return new ClusterSnapshot(own, supported, announced);
+    }
+
+    private synchronized void reconcile() {
+        FeatureState next = snapshot().next();
+        if (!next.equals(state)) {
+            tryMoveTo(next);
+        }
+        notifyAll();
+    }
+
+    private synchronized void tryMoveTo(FeatureState next) {
+        try {
+            moveTo(next);
+            hasWriteFailed = false;
+        } catch (WaystationException e) {
+            if (!hasWriteFailed) {
+                LOG.error("This node stays at feature level {}: {}", level(), e.getMessage());
+            }
+            hasWriteFailed = true;
+        }
+    }
+
+    private synchronized void moveTo(FeatureState next) {
+        file.write(next);
+        state = next;
+        logState();
+        announce();
+    }
+
+    private synchronized void announce() {
+        Exchange running = exchange;
+        if (running != null) {
+            Announcement own = snapshot().own();
+            // A message that cannot be sent is repeated at the next interval.
+            own.nodes().forEach(node -> running.channel.send(node, own.encode()));
+        }
+    }
+
+    private void logState() {
+        if (state.stage() == Stage.JOINING) {
+            LOG.info("Waiting for the other nodes to determine the feature level");
+        } else if (level().equals(FeatureLevel.LATEST)) {
+            LOG.info("Feature level {}, cluster id {}", level(), state.id());
+        } else {
+            LOG.info(
+                    "Feature level {}. When all nodes are upgraded, run 'waystation cluster"
+                            + " finalize-upgrade' to enable level {}",
+                    level(),
+                    FeatureLevel.LATEST);
+        }
+    }
+
+    @Override
+    public void close() {
+        Exchange running = exchange;
+        if (running != null) {
+            running.channel.close();
+            running.executor.close();
+        }
+    }
+
+    /** The channel to the other nodes, and the thread that acts on their announcements. */
+    private final class Exchange implements ChannelListener {
+
+        private final SerialExecutor executor = environment.executor(CHANNEL, TASKS_MAX);
+
+        /** Peers whose problem has been logged for the current connection. */
+        private final Set<NodeId> reported = ConcurrentHashMap.newKeySet();
+
+        private final NodeTransport transport;
+        private final NodeChannel channel;
+
+        Exchange(NodeTransport transport) {
+            this.transport = transport;
+            channel = transport.open(CHANNEL, this);
+            executor.execute(this::tick);
+        }
+
+        private void tick() {
+            executor.schedule(ANNOUNCE_INTERVAL_NS, this::tick);
+            reconcile();
+            announce();
+        }
+
+        @Override
+        public void connected(NodeId peer) {
+            executor.execute(NodeFeatures.this::announce);
+        }
+
+        @Override
+        public void received(NodeId from, ByteBuffer message) {
+            try {
+                Announcement announcement = Announcement.decode(message);
+                if (announcement.state().conflictsWith(state) && reported.add(from)) {
+                    LOG.error(
+                            "Node {} has cluster id {}, but this node has {}. Check cluster.nodes"
+                                    + " on both nodes",
+                            from,
+                            announcement.state().id(),
+                            state.id());
+                }
+                if (!announcement.equals(announcements.put(from, announcement))) {
+                    executor.execute(NodeFeatures.this::reconcile);
+                }
+            } catch (WaystationException e) {
+                if (reported.add(from)) {
+                    LOG.warn(
+                            "Ignoring a feature announcement from node {}: {}",
+                            from,
+                            e.getMessage());
+                }
+            }
+        }
+
+        @Override
+        public void disconnected(NodeId peer) {
+            announcements.remove(peer);
+            reported.remove(peer);
+        }
+    }
+}

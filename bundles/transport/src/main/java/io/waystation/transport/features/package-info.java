@@ -1,0 +1,8 @@
+/**
+ * Agrees on the feature level and the cluster id with the other nodes, and stores them. The
+ * protocol is described in {@code docs/decisions/0014-feature-levels.md}.
+ */
+@NullMarked
+package io.waystation.transport.features;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,251 @@
+package io.waystation.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.cluster.UpgradeStatus;
+import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.transport.features.NodeFeatures;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Feature levels and cluster ids of nodes with real connections. Higher node ids start first. */
+final class FeatureNegotiationTest {
+
+    private static final int TIMEOUT_MS = 60_000;
+    private static final String ALL = "n1,n2,n3";
+
+    private final Path homes;
+    private final Map<String, TcpTransport> transports = new TreeMap<>();
+    private final Map<String, NodeFeatures> nodes = new TreeMap<>();
+
+    FeatureNegotiationTest(@TempDir Path homes) {
+        this.homes = homes;
+    }
+
+    @AfterEach
+    void stopAll() {
+        nodes.values().forEach(NodeFeatures::close);
+        transports.values().forEach(TcpTransport::close);
+        nodes.clear();
+        transports.clear();
+    }
+
+    @Test
+    void newStandaloneNodeStartsAtTheLatestLevelAndKeepsItsIdInACluster() throws IOException {
+        NodeFeatures alone = open("n1", true);
+        assertEquals(FeatureLevel.LATEST, alone.level());
+        ClusterId id = alone.clusterId().orElseThrow();
+        addOldData("n1");
+        assertEquals(Optional.of(id), open("n1", true).clusterId());
+        assertEquals(Optional.of(id), start("n1", "n1").clusterId());
+    }
+
+    @Test
+    void upgradedStandaloneNodeStaysAtLevelOneUntilFinalized() throws IOException {
+        addOldData("n1");
+        assertEquals(FeatureLevel.V1, open("n1", true).level());
+        NodeFeatures node = open("n1", true);
+        fails("waystation cluster finalize-upgrade", () -> node.require(FeatureLevel.V2, "This"));
+        node.finalizeUpgrade(Set.of());
+        assertEquals(FeatureLevel.LATEST, open("n1", true).level());
+    }
+
+    @Test
+    void newClusterAgreesOnOneIdOnceAllNodesHaveMet() throws IOException {
+        start("n3", ALL);
+        NodeFeatures second = start("n2", ALL);
+        awaitReachable(second, 2);
+        fails("has not joined", () -> second.require(FeatureLevel.V2, "This"));
+        start("n1", ALL);
+        ClusterId id = awaitOneId();
+        stopAll();
+        assertEquals(Optional.of(id), open("n2", false).clusterId());
+    }
+
+    @Test
+    void finalizationNeedsEveryNodeAndReachesIgnoredOnesLater() throws IOException {
+        addOldData("n1", "n2", "n3");
+        NodeFeatures third = start("n3", ALL);
+        NodeFeatures second = start("n2", ALL);
+        awaitReachable(second, 2);
+        fails("n1 is unreachable", () -> second.finalizeUpgrade(Set.of()));
+        fails("n9 is not a member", () -> second.finalizeUpgrade(Set.of(new NodeId("n9"))));
+        assertEquals(FeatureLevel.V1, second.level());
+
+        second.finalizeUpgrade(Set.of(new NodeId("n1")));
+        ClusterId id = third.clusterId().orElseThrow();
+        start("n1", ALL);
+        assertEquals(id, awaitOneId());
+        assertEquals(id.value(), third.finalizeUpgrade(Set.of()).clusterId());
+    }
+
+    @Test
+    void newStandaloneNodeTakesTheLevelOfTheClusterThatItJoins() throws IOException {
+        addOldData("n2");
+        NodeFeatures member = start("n2", "n2");
+        assertEquals(FeatureLevel.LATEST, open("n1", true).level());
+        NodeFeatures joining = start("n1", "n1,n2");
+        await(() -> joining.refusal(FeatureLevel.V2, "This").contains("finalize-upgrade"));
+        assertEquals(FeatureLevel.V1, joining.level());
+        assertEquals(FeatureLevel.V1, member.level());
+    }
+
+    @Test
+    void nodeOfAnotherClusterBlocksFinalization() throws IOException {
+        start("n1", "n1");
+        stopAll();
+        start("n2", "n2");
+        NodeFeatures first = start("n1", "n1,n2");
+        awaitReachable(first, 2);
+        fails("belongs to another cluster", () -> first.finalizeUpgrade(Set.of()));
+    }
+
+    @Test
+    void oldNodeBlocksFinalizationAndCannotConnectAfterIt() throws IOException {
+        NodeFeatures node = start("n2", "n1,n2");
+        Set<NodeId> old = Set.of(new NodeId("n1"));
+        try (RawPeer peer = connectAsFirstRelease()) {
+            peer.send(Handshake.AGREED);
+            awaitReachable(node, 2);
+            fails("n1 runs an older release", () -> node.finalizeUpgrade(old));
+            assertEquals(FeatureLevel.V1, node.level());
+        }
+        awaitReachable(node, 1);
+        node.finalizeUpgrade(old);
+        try (LogLines log = new LogLines();
+                RawPeer peer = connectAsFirstRelease()) {
+            assertTrue(peer.isClosed());
+            assertEquals(1, log.with("(node n1) runs an older release").size());
+        }
+    }
+
+    @Test
+    void tellsANewerHomeFromADamagedOne() throws IOException {
+        Path file = Files.createDirectories(homes.resolve("n1")).resolve("cluster.properties");
+        Files.writeString(file, "featureLevel=99\nstage=UNKNOWN\n");
+        fails("written by a newer release", () -> open("n1", true));
+        Files.writeString(file, "featureLevel=two\n");
+        fails("featureLevel is invalid", () -> open("n1", true));
+    }
+
+    @Test
+    void readsTheFileAsTheSecondReleaseWroteIt() throws IOException {
+        Files.writeString(
+                Files.createDirectories(homes.resolve("n1")).resolve("cluster.properties"),
+                "stage=FINALIZED\nfeatureLevel=2\nclusterId=abc-1\ncreatedMs=5\n");
+        assertEquals(Optional.of(new ClusterId("abc-1")), open("n1", false).clusterId());
+    }
+
+    private RawPeer connectAsFirstRelease() throws IOException {
+        RawPeer peer = new RawPeer(port("n2"));
+        Credentials credentials = new Credentials(new NodeId("n1"), Cluster.SECRET);
+        byte[] hello = credentials.hello();
+        ByteBuffer.wrap(hello).putShort(Integer.BYTES, (short) 1);
+        peer.send(hello);
+        peer.send(credentials.proof(Credentials.Side.CALLER, hello, peer.receiveHello()));
+        return peer;
+    }
+
+    private void addOldData(String... names) throws IOException {
+        for (String name : names) {
+            Files.createDirectories(homes.resolve(name).resolve("groups"));
+        }
+    }
+
+    private NodeFeatures open(String name, boolean isStandalone) throws IOException {
+        return new NodeFeatures(
+                new NodeId(name),
+                Files.createDirectories(homes.resolve(name)),
+                isStandalone,
+                new ThreadEnvironment(
+                        (executor, e) -> {
+                            throw new AssertionError(e);
+                        }));
+    }
+
+    private NodeFeatures start(String name, String known) throws IOException {
+        NodeFeatures features = open(name, false);
+        String[] entries =
+                Stream.of(known.split(","))
+                        .map(each -> each + "@127.0.0.1:" + port(each))
+                        .toArray(String[]::new);
+        TcpTransport transport =
+                TcpTransport.start(
+                        ClusterNodes.parse(new NodeId(name), null, entries),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        Cluster.SECRET,
+                        TIMEOUT_MS,
+                        features.peers());
+        transports.put(name, transport);
+        nodes.put(name, features);
+        features.start(transport);
+        return features;
+    }
+
+    /** A node that has not started has port 0, on which nothing can listen. */
+    private int port(String name) {
+        TcpTransport transport = transports.get(name);
+        return transport == null ? 0 : transport.port();
+    }
+
+    private ClusterId awaitOneId() {
+        await(() -> nodes.values().stream().allMatch(node -> node.isEnabled(FeatureLevel.LATEST)));
+        List<ClusterId> ids =
+                nodes.values().stream()
+                        .map(node -> node.clusterId().orElseThrow())
+                        .distinct()
+                        .toList();
+        assertEquals(1, ids.size(), ids::toString);
+        return ids.getFirst();
+    }
+
+    private static void awaitReachable(NodeFeatures node, int count) {
+        await(
+                () ->
+                        node.status(Set.of()).nodes().stream()
+                                        .filter(UpgradeStatus.NodeLevels::reachable)
+                                        .count()
+                                == count);
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long startNs = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            assertTrue(
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs) < TIMEOUT_MS,
+                    "timed out");
+            LockSupport.parkNanos(2_000_000);
+        }
+    }
+
+    private static void fails(String text, Executable action) {
+        String message =
+                String.valueOf(assertThrows(WaystationException.class, action).getMessage());
+        assertTrue(message.contains(text), message);
+    }
+}
