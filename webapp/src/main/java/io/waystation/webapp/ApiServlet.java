@@ -149,6 +149,12 @@ final class ApiServlet extends HttpServlet {
             case "POST node-setup" -> NodeSetupApi.post(operator(request).setup(), body(request));
             case "GET node-setup" -> NodeSetupApi.get(operator(request).setup());
             case "POST invitations" -> Map.of("invitation", operator(request).setup().invite());
+            case "GET cluster" ->
+                    UpgradeApi.get(
+                            operator(request).upgrades(),
+                            request.getParameter(UpgradeApi.IGNORE_NODES));
+            case "POST cluster/{name}" ->
+                    UpgradeApi.post(operator(request).upgrades(), name, body(request));
             case "GET nodes" -> operator(request).nodes().list();
             case "GET balance" -> operator(request).nodes().previewBalance();
             case "POST balance" -> handedOver(operator(request).nodes()::balance);

@@ -55,6 +55,10 @@ public final class NodesView extends LiveView<List<Node>> {
             action(Action.REMOVE_VOTER, "remove-voter", () -> VoterForm.REMOVE.open(this));
             action(Action.INVITE_NODE, "invite", this::invite);
         }
+        if (SignedIn.ifAny() != null
+                && operator().upgrades().status(List.of()).needsFinalization()) {
+            action(Action.FINALIZE_UPGRADE, "finalize-upgrade", () -> UpgradeForm.open(this));
+        }
         add(grid);
     }
 

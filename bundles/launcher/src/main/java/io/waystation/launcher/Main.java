@@ -37,6 +37,7 @@ import java.util.Objects;
             ConfigCommand.class,
             NodeCommand.class,
             VoterCommand.class,
+            UpgradeCommand.class,
             ClientUserCommand.class,
             BackupCommand.class,
             QuarantineCommand.class,

@@ -1,5 +1,6 @@
 package io.waystation.launcher;
 
+import io.waystation.spi.file.DurableFiles;
 import io.waystation.store.lmdb.backup.Backup;
 
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -62,6 +64,7 @@ final class RestoreCommand implements Callable<Integer> {
                                                         + home.root()
                                                         + ": stop it before"))) {
             show(backups, restore);
+            markIfNew(home);
             for (Backup backup : backups) {
                 restore.carryOut(backup, replace);
                 System.err.println("Restored " + restore.target(backup));
@@ -88,6 +91,15 @@ final class RestoreCommand implements Callable<Integer> {
             if (restore.replaces(backup)) {
                 System.err.println("To be replaced: " + restore.target(backup));
             }
+        }
+    }
+
+    /**
+     * Without the marker, a new node would take restored data for that of an unfinalized upgrade.
+     */
+    private static void markIfNew(Home home) throws IOException {
+        if (Files.notExists(home.container()) && Files.notExists(home.groups())) {
+            DurableFiles.replace(home.data().resolve("new-node"), new byte[0]);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.waystation.management;
 
+import io.waystation.controller.schema.Schema;
 import io.waystation.management.ManagementException.Reason;
 
 import org.h2.jdbcx.JdbcConnectionPool;
@@ -58,10 +59,10 @@ final class H2Database implements AutoCloseable {
      *
      * @param writeDelayMs how long a commit may be in memory alone; 0: it is in the file when it
      *     returns
-     * @param schema statements that make what is not there yet
+     * @param schema names the database file; its missing migrations are applied
      * @throws ManagementException FAILED when it cannot be read or another process has it
      */
-    static H2Database open(Path folder, String name, long writeDelayMs, String... schema) {
+    static H2Database open(Path folder, Schema schema, long writeDelayMs) {
         makeFolder(folder);
         // It outlives readers that are interrupted; another may have to wait for a slow disk; the
         // node closes it itself.
@@ -69,7 +70,7 @@ final class H2Database implements AutoCloseable {
         source.setUser("sa");
         source.setURL(
                 "jdbc:h2:retry:"
-                        + folder.resolve(name).toAbsolutePath()
+                        + folder.resolve(schema.name()).toAbsolutePath()
                         + ";WRITE_DELAY="
                         + writeDelayMs
                         + ";LOCK_TIMEOUT="
@@ -77,11 +78,8 @@ final class H2Database implements AutoCloseable {
                         + ";DB_CLOSE_ON_EXIT=FALSE;CACHE_SIZE=4096");
         JdbcConnectionPool pool = JdbcConnectionPool.create(source);
         pool.setMaxConnections(CONNECTIONS_MAX);
-        try (Connection connection = pool.getConnection();
-                Statement statement = connection.createStatement()) {
-            for (String part : schema) {
-                statement.execute(part);
-            }
+        try (Connection connection = pool.getConnection()) {
+            schema.migrate(connection);
         } catch (SQLException e) {
             pool.dispose();
             throw new ManagementException(

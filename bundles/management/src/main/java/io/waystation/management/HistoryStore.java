@@ -1,5 +1,6 @@
 package io.waystation.management;
 
+import io.waystation.controller.schema.Schema;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.file.DurableFiles;
 
@@ -72,12 +73,14 @@ final class HistoryStore implements AutoCloseable {
     private static H2Database database(Path folder) {
         return H2Database.open(
                 folder,
-                NAME,
-                WRITE_DELAY_MS,
-                "create table if not exists layout (id bigint primary key, series varchar not"
-                        + " null)",
-                schema(Resolution.FINE),
-                schema(Resolution.COARSE));
+                Schema.of(
+                        NAME,
+                        List.of(
+                                "create table if not exists layout (id bigint primary key, series"
+                                        + " varchar not null)",
+                                schema(Resolution.FINE),
+                                schema(Resolution.COARSE))),
+                WRITE_DELAY_MS);
     }
 
     private static void putAside(Path folder) {

@@ -2,6 +2,7 @@ package io.waystation.management;
 
 import io.waystation.management.Gate.Change;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.console.ConsolePanel;
 import io.waystation.spi.transport.NodeTransport;
 
@@ -83,6 +84,7 @@ public final class Management {
             Settings settings,
             BundleContext context,
             @Reference NodeTransport transport,
+            @Reference ClusterUpgrade upgrade,
             @Reference RestartOrders restarts,
             @Reference NodeAccess access,
             @Reference NodeNetworks networks) {
@@ -115,6 +117,7 @@ public final class Management {
                 new Operator.Parts(
                         self(settings, context),
                         restarts,
+                        upgrade,
                         gate,
                         sessions,
                         ticket,

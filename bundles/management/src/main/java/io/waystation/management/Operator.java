@@ -1,5 +1,7 @@
 package io.waystation.management;
 
+import io.waystation.spi.cluster.ClusterUpgrade;
+
 import org.osgi.framework.BundleContext;
 
 import java.nio.file.Path;
@@ -19,6 +21,7 @@ public final class Operator {
     private final Nodes nodes;
     private final NodeSetup setup;
     private final Voters voters;
+    private final Upgrades upgrades;
     private final Diagnosis diagnosis;
     private final ClusterConfiguration configuration;
     private final Zones zones;
@@ -60,6 +63,7 @@ public final class Operator {
                         parts.self(),
                         parts.data());
         voters = new Voters(this, controller, configuration, known);
+        upgrades = new Upgrades(this, parts.upgrade());
         diagnosis = new Diagnosis(this, parts.logFolder());
         backups = new Backups(this, session, parts.backups(), parts.self(), parts.data());
         history = new History(this, parts.history());
@@ -87,6 +91,7 @@ public final class Operator {
     record Parts(
             Nodes.Self self,
             RestartOrders restarts,
+            ClusterUpgrade upgrade,
             Gate gate,
             SessionRegistry sessions,
             ReturnTicket ticket,
@@ -156,6 +161,10 @@ public final class Operator {
 
     public Voters voters() {
         return voters;
+    }
+
+    public Upgrades upgrades() {
+        return upgrades;
     }
 
     public Diagnosis diagnosis() {

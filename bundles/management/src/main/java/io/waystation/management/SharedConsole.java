@@ -1,5 +1,6 @@
 package io.waystation.management;
 
+import io.waystation.controller.schema.Schema;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.slf4j.Logger;
@@ -55,11 +56,12 @@ final class SharedConsole implements AutoCloseable {
     static H2Database openDatabase(Path folder) {
         return H2Database.open(
                 folder,
-                "management",
-                0,
-                Stream.of(KeyValueCopy.SCHEMA, AuditStore.SCHEMA)
-                        .flatMap(Stream::of)
-                        .toArray(String[]::new));
+                Schema.of(
+                        "management",
+                        Stream.of(KeyValueCopy.SCHEMA, AuditStore.SCHEMA)
+                                .flatMap(Stream::of)
+                                .toList()),
+                0);
     }
 
     KeyValueCopy keyValues() {

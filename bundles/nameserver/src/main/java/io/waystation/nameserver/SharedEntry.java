@@ -5,6 +5,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.route.BrokerRoute;
 import io.waystation.spi.route.TopicRoute;
 
@@ -103,7 +104,8 @@ record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int version = in.readByte();
             int kind = in.readByte();
-            if (version != VERSION || (kind != REPLICA && kind != TOPICS)) {
+            FormatVersion.check("A shared route entry", version, VERSION);
+            if (kind != REPLICA && kind != TOPICS) {
                 throw unreadable("version " + version + ", kind " + kind, null);
             }
             Term term = new Term(in.readLong());

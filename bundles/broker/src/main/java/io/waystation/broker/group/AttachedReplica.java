@@ -14,7 +14,11 @@ import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicationStrategy;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,6 +30,12 @@ import java.util.TreeSet;
  * thread.
  */
 final class AttachedReplica implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AttachedReplica.class);
+    private static final int REPORTED_DROPS_MAX = 100;
+
+    /** Each sender and reason is logged once. */
+    private final Set<String> reportedDrops = new HashSet<>();
+
     private final ReplicationStrategy strategy;
     private final ReplicaContext context;
     private final DecisionWatch decisions;
@@ -76,9 +86,20 @@ final class AttachedReplica implements AutoCloseable {
         try {
             replica.receive(from, message);
         } catch (WaystationException e) {
-            // Not understood: of a replica that is still, or already, of another strategy.
             if (e.category() != Category.ERROR) {
                 throw e;
+            }
+            String problem = String.valueOf(e.getMessage());
+            if (reportedDrops.size() < REPORTED_DROPS_MAX
+                    && reportedDrops.add(from + " " + problem)) {
+                LOG.warn(
+                        "Group {}: strategy {} dropped a message from node {}: {}. This is expected"
+                            + " during a strategy change; otherwise compare the nodes' releases and"
+                            + " plugins",
+                        context.group(),
+                        strategy.name(),
+                        from,
+                        problem);
             }
         }
     }

@@ -8,6 +8,7 @@ import io.waystation.controller.KeyValues;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.protocol.RecordCodec;
 import io.waystation.controller.protocol.RecordCodec.Snapshot;
+import io.waystation.controller.schema.Schema;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -83,15 +84,7 @@ final class ControllerDatabase implements AutoCloseable {
     }
 
     private void makeTables() {
-        transaction(
-                state,
-                connection -> {
-                    try (Statement statement = connection.createStatement()) {
-                        for (String table : TABLES) {
-                            statement.execute(table);
-                        }
-                    }
-                });
+        transaction(state, Schema.of("controller", TABLES)::migrate);
     }
 
     /** What was applied, and up to which index. */

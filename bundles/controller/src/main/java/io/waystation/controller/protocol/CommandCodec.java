@@ -15,9 +15,9 @@ import io.waystation.controller.GroupCommand.Reaffirm;
 import io.waystation.controller.GroupCommand.Register;
 import io.waystation.controller.NoteElection;
 import io.waystation.controller.ReplaceConfiguration;
-import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.NextEra;
 
@@ -159,7 +159,7 @@ public final class CommandCodec {
 
     static ControllerCommand read(Decoder in) {
         int version = in.tag();
-        Check.input(version == VERSION, "a command of version %s to the controller", version);
+        FormatVersion.check("A controller command", version, VERSION);
         int kind = in.tag();
         return switch (kind) {
             case REPLACE_CONFIGURATION ->

@@ -23,7 +23,7 @@ import io.waystation.controller.protocol.Message.RollCall;
 import io.waystation.controller.protocol.Message.SelfElected;
 import io.waystation.controller.protocol.Message.Told;
 import io.waystation.controller.protocol.Message.Wished;
-import io.waystation.spi.Check;
+import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.mastership.GroupWish;
 import io.waystation.spi.mastership.Placement;
 
@@ -127,7 +127,7 @@ public final class MessageCodec {
 
     private static Message read(Decoder in) {
         int version = in.tag();
-        Check.input(version == VERSION, "a message of version %s to the controller", version);
+        FormatVersion.check("A controller message", version, VERSION);
         int kind = in.tag();
         return switch (kind) {
             case BEATS -> new Beats(in.number(), in.number(), in.each(MessageCodec::beat));

@@ -12,6 +12,8 @@ import io.waystation.controller.Revision.Change;
 import io.waystation.controller.VoterSet;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
@@ -334,8 +336,9 @@ public final class RecordCodec {
 
     private static int version(Decoder in) {
         int version = in.tag();
+        FormatVersion.rejectNewer(Category.ERROR, "A controller record", version, VERSION);
         Check.input(
-                version >= VERSION_WITHOUT_OPTIONS && version <= VERSION,
+                version >= VERSION_WITHOUT_OPTIONS,
                 "a record of version %s of the controller",
                 version);
         return version;

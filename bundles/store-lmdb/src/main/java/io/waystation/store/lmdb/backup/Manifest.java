@@ -5,12 +5,15 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.store.BackupOrigin;
 
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What a backup says of itself, as text: a line for each fact, one for each file, and at last the
@@ -21,7 +24,9 @@ import java.util.List;
 record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
     static final String FILE_NAME = "manifest";
 
-    private static final String HEAD = "waystation-backup 1";
+    private static final int VERSION = 1;
+    private static final String HEAD = "waystation-backup " + VERSION;
+    private static final Pattern ANY_HEAD = Pattern.compile("waystation-backup ([0-9]{1,9})");
     private static final List<String> FACTS =
             List.of("node", "group", "strategy", "created", "position");
     private static final String FILE = "file";
@@ -66,6 +71,10 @@ record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
                                                 + '\n'),
                 "it is damaged: its own checksum is not right");
         List<String> lines = text.substring(0, end).lines().toList();
+        Matcher head = ANY_HEAD.matcher(lines.getFirst());
+        if (head.matches()) {
+            FormatVersion.check("it", Integer.parseInt(head.group(1)), VERSION);
+        }
         Check.input(
                 lines.getFirst().equals(HEAD) && lines.size() > FACTS.size(),
                 "it is of another version: '%s'",

@@ -1,8 +1,12 @@
 package io.waystation.store.lmdb.journal;
 
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FormatVersion;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
@@ -72,6 +76,23 @@ record FileHeader(
         return block.clear();
     }
 
+    /**
+     * Rejects an intact header of a newer release. Every version keeps magic, version and checksum
+     * at the same offsets.
+     */
+    static void rejectNewer(ByteBuffer block, Path file) {
+        if (isIntact(block, HEADER_MAGIC)) {
+            FormatVersion.rejectNewer(
+                    Category.FATAL, "Journal file " + file, block.getInt(8), VERSION);
+        }
+    }
+
+    private static boolean isIntact(ByteBuffer block, long magic) {
+        return block.limit() >= CRC_AT + Integer.BYTES
+                && block.getLong(0) == magic
+                && block.getInt(CRC_AT) == crc(block, CRC_AT);
+    }
+
     /** The header in a block, or null when it holds none that is undamaged. */
     static @Nullable FileHeader header(ByteBuffer block) {
         return decode(block, HEADER_MAGIC);
@@ -83,10 +104,7 @@ record FileHeader(
     }
 
     private static @Nullable FileHeader decode(ByteBuffer block, long magic) {
-        if (block.limit() < CRC_AT + Integer.BYTES
-                || block.getLong(0) != magic
-                || block.getInt(8) != VERSION
-                || block.getInt(CRC_AT) != crc(block, CRC_AT)) {
+        if (!isIntact(block, magic) || block.getInt(8) != VERSION) {
             return null;
         }
         return new FileHeader(

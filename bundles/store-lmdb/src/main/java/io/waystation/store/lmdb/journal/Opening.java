@@ -136,7 +136,8 @@ final class Opening {
             throws IOException {
         ByteBuffer block = ByteBuffer.allocateDirect(FileHeader.LENGTH);
         file.read(block, 0);
-        FileHeader header = FileHeader.header(block.flip());
+        FileHeader.rejectNewer(block.flip(), file.path());
+        FileHeader header = FileHeader.header(block);
         if (header == null) {
             throw Damage.at(file.path(), 0, 0, "the header is damaged");
         }

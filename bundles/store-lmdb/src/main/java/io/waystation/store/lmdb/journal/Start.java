@@ -1,8 +1,12 @@
 package io.waystation.store.lmdb.journal;
 
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FormatVersion;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 
 /**
  * What is durably known about the present life of a journal. A life begins at each opening,
@@ -82,14 +86,19 @@ record Start(
         return slot.clear();
     }
 
-    /** Null when the slot holds nothing that is undamaged. */
-    static @Nullable Start decode(ByteBuffer slot) {
+    /**
+     * Returns null if the slot is damaged. Its version covers the whole journal: a release that
+     * changes frames or metadata files raises it first, and keeps the checksum at the same offset.
+     *
+     * @throws io.waystation.spi.WaystationException ({@code FATAL}) if a newer release wrote it
+     */
+    static @Nullable Start decode(ByteBuffer slot, Path file) {
         if (slot.limit() < LENGTH
                 || slot.getLong(0) != MAGIC
-                || slot.getInt(8) != VERSION
                 || slot.getInt(CRC_AT) != FileHeader.crc(slot, CRC_AT)) {
             return null;
         }
+        FormatVersion.rejectNewer(Category.FATAL, "Journal file " + file, slot.getInt(8), VERSION);
         return new Start(
                 slot.getLong(16),
                 slot.getLong(24),

@@ -46,8 +46,15 @@ final class StartFile implements AutoCloseable {
     static StartFile open(Path folder, JournalFiles files) throws IOException {
         Path path = folder.resolve(FileNames.START);
         JournalFile file = files.open(path);
-        Start first = read(file, 0);
-        Start second = read(file, SLOT_LENGTH);
+        Start first;
+        Start second;
+        try {
+            first = read(file, 0);
+            second = read(file, SLOT_LENGTH);
+        } catch (IOException | RuntimeException e) {
+            file.close();
+            throw e;
+        }
         if (first == null && second == null) {
             file.close();
             throw Damage.in(path, "both copies of the start count are damaged");
@@ -63,7 +70,7 @@ final class StartFile implements AutoCloseable {
 
     private static @Nullable Start read(JournalFile file, long at) throws IOException {
         ByteBuffer slot = ByteBuffer.allocateDirect(Start.LENGTH);
-        return file.read(slot, at) == Start.LENGTH ? Start.decode(slot.flip()) : null;
+        return file.read(slot, at) == Start.LENGTH ? Start.decode(slot.flip(), file.path()) : null;
     }
 
     Start get() {

@@ -2,6 +2,7 @@ package io.waystation.store.lmdb.segment;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.View;
 import io.waystation.store.lmdb.env.WriteTxn;
@@ -81,6 +82,7 @@ record SegmentMeta(
         }
         value.position(CheckedValue.HEADER_LENGTH);
         int version = value.getInt();
+        FormatVersion.rejectNewer(Category.FATAL, "Segment " + where, version, VERSION);
         if (version != VERSION) {
             throw new WaystationException(
                     Category.FATAL,

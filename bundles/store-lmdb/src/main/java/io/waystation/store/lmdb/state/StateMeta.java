@@ -2,6 +2,7 @@ package io.waystation.store.lmdb.state;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.View;
 import io.waystation.store.lmdb.env.WriteTxn;
@@ -37,6 +38,7 @@ public record StateMeta(StoredEnd end, long trimmedPosition, boolean isReset) {
         }
         value.position(CheckedValue.HEADER_LENGTH);
         int version = value.getInt();
+        FormatVersion.rejectNewer(Category.FATAL, "The state in " + where, version, VERSION);
         if (version != VERSION) {
             throw new WaystationException(
                     Category.FATAL,

@@ -1,0 +1,43 @@
+package io.waystation.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.management.Action;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+
+import java.util.List;
+
+/** Finalizes an upgrade in the browser. */
+@Tag("full")
+final class UpgradeConsoleTest {
+
+    @Test
+    @CarriesOut(view = "Nodes", value = Action.FINALIZE_UPGRADE)
+    void finalizesAnUpgrade(TestInfo test) {
+        Browser.assumeInstalled();
+        try (ConsoleNode node = ConsoleNode.start();
+                Browser browser = Browser.open(node.url(), "en-US")) {
+            // A home of the first release has data, but not this file.
+            node.restart(
+                    () ->
+                            assertTrue(
+                                    node.home()
+                                            .resolve("data/cluster.properties")
+                                            .toFile()
+                                            .delete()));
+            assertEquals(1, node.ask("cluster", "status").path("featureLevel").asInt());
+            ConsoleNode.setUp(browser, node.home());
+            browser.go("/nodes");
+            browser.click("#finalize-upgrade");
+            browser.seeText("#preview", "no node can return");
+            browser.click("#submit");
+            browser.seeTold("Upgrade finalized.");
+            assertEquals(2, node.ask("cluster", "status").path("featureLevel").asInt());
+            Records.check(test, List.of(node.home()));
+        }
+    }
+}
