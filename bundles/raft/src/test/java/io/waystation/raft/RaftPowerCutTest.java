@@ -12,6 +12,7 @@ import io.waystation.store.lmdb.powercut.PowerCut;
 import io.waystation.store.lmdb.powercut.StraceLog;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,10 +33,9 @@ import java.util.stream.Stream;
  * All members of a group lose their power at the same moment: what was acknowledged is there again,
  * whatever of the rest their disks have kept. Needs {@code strace}, and the right to use it.
  */
+@Tag("full")
 class RaftPowerCutTest {
-    private static final int IMAGES =
-            Integer.getInteger(
-                    "powercut.raft.images", Boolean.getBoolean("waystation.full") ? 20 : 4);
+    private static final int IMAGES = Integer.getInteger("powercut.raft.images", 20);
 
     /** What a few of them show depends on what the run asked of the disk. */
     private static final int IMAGES_WITH_FAULT = 100;
