@@ -1,5 +1,7 @@
 package io.waystation.launcher;
 
+import io.waystation.launcher.osgi.ClassLockCleaner;
+
 import org.apache.felix.framework.FrameworkFactory;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -62,7 +64,9 @@ final class Container {
                                 .newFramework(FrameworkProperties.of(installation, home, build)));
         try {
             container.framework.init(container.errors);
-            container.framework.getBundleContext().addFrameworkListener(container.errors);
+            BundleContext context = container.framework.getBundleContext();
+            context.addFrameworkListener(container.errors);
+            context.addBundleListener(new ClassLockCleaner(context));
             for (BundleFiles.BundleFile file : BundleFiles.find(installation.bundles())) {
                 container.install(file);
             }
