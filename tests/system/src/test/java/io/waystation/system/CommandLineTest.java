@@ -9,7 +9,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.system.server.MessageServer;
+import io.waystation.system.server.ServerSettings;
 
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -19,6 +22,17 @@ import java.util.List;
 
 /** The installed command against a node: what scripts rely on. */
 final class CommandLineTest extends ClientTest {
+    private static final OwnServer WITH_CONSOLE = new OwnServer(ServerSettings.defaults());
+
+    @Override
+    MessageServer server() {
+        return WITH_CONSOLE.get();
+    }
+
+    @AfterAll
+    static void stopServer() {
+        WITH_CONSOLE.close();
+    }
 
     @Test
     void sendsReceivesFindsAndTellsProgress() throws Exception {
