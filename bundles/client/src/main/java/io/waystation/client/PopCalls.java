@@ -80,8 +80,19 @@ final class PopCalls {
         PopResponseHeader header = PopResponseHeader.decode(answer);
         List<PoppedMessage> wanted = new ArrayList<>();
         List<PoppedMessage> others = new ArrayList<>();
-        for (ReceivedMessage message : ReceivedMessage.all(answer, view -> queue(source, view))) {
-            PoppedMessage popped = new PoppedMessage(message, receipt(header, message));
+        List<String> storedTopics = new ArrayList<>();
+        List<ReceivedMessage> messages =
+                ReceivedMessage.all(
+                        answer,
+                        view -> {
+                            storedTopics.add(view.topic());
+                            return queue(source, view);
+                        });
+        for (int i = 0; i < messages.size(); i++) {
+            ReceivedMessage message = messages.get(i);
+            String mark =
+                    storedTopics.get(i).equals(source.topic()) ? PopCheck.NORMAL : PopCheck.RETRY;
+            PoppedMessage popped = new PoppedMessage(message, receipt(header, message, mark));
             (message.isWantedBy(subscription) ? wanted : others).add(popped);
         }
         // Their tags' hash is that of a wanted one: nobody of the group wants them.
@@ -93,8 +104,9 @@ final class PopCalls {
         return new MessageQueue(source.topic(), source.brokerName(), message.queueId());
     }
 
-    /** What comes again brings its receipt along; of others it is put together. */
-    private static PopCheck receipt(PopResponseHeader header, ReceivedMessage message) {
+    /** A retry carries its receipt if its properties have room; other receipts are derived. */
+    private static PopCheck receipt(
+            PopResponseHeader header, ReceivedMessage message, String retryMark) {
         String brought = message.property(PropertyName.POP_CK);
         if (brought != null) {
             return PopCheck.decode(brought);
@@ -104,10 +116,10 @@ final class PopCalls {
                         header.popTimeMs(),
                         header.invisibleMs(),
                         header.reviveQueue(),
-                        PopCheck.NORMAL,
+                        retryMark,
                         queue.brokerName(),
                         queue.queueId())
-                .at(header.startOffset(PopCheck.NORMAL, queue.queueId()), message.offset());
+                .at(header.startOffset(retryMark, queue.queueId()), message.offset());
     }
 
     CompletableFuture<Void> acknowledge(PoppedMessage message) {

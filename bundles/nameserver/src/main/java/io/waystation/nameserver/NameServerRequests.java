@@ -87,15 +87,24 @@ final class NameServerRequests {
         if (request.optionalBoolean(RouteRequestHeader.WATCH, false)) {
             watchers.watch(topic, channel);
         }
-        answer(asked -> success(asked).withBody(routes.route(topic, zone)))
+        // Our own client would take the route of a broker group for an existing topic.
+        boolean isOwnClient = request.has(RouteRequestHeader.WATCH);
+        answer(
+                        asked ->
+                                success(asked)
+                                        .withBody(
+                                                isOwnClient
+                                                        ? routes.route(topic, zone)
+                                                        : routes.routeOfTopicOrBrokers(
+                                                                topic, zone)))
                 .handle(channel, request);
     }
 
     private static String topic(RemotingCommand request) {
         String topic = request.requiredText("topic");
-        if (topic.length() > Names.DERIVED_TOPIC_CHARS_MAX) {
+        if (topic.length() > Names.LONG_DERIVED_TOPIC_CHARS_MAX) {
             throw FieldException.outOfRange(
-                    "topic", "has more than " + Names.DERIVED_TOPIC_CHARS_MAX + " characters");
+                    "topic", "has more than " + Names.LONG_DERIVED_TOPIC_CHARS_MAX + " characters");
         }
         return topic;
     }

@@ -79,6 +79,33 @@ final class RouteAnswers {
     }
 
     /**
+     * Like {@link #route}, but the name of a cluster or broker group also has a route, without
+     * readable or writable queues: {@code createTopic} of RocketMQ's clients finds its brokers that
+     * way.
+     */
+    byte[] routeOfTopicOrBrokers(String name, String zone) {
+        if (!table.allQueues(name).isEmpty()) {
+            return route(name, zone);
+        }
+        List<GroupRoute> named =
+                liveGroups().stream()
+                        .filter(
+                                group ->
+                                        group.group().value().equals(name)
+                                                || group.spokesman().cluster().equals(name))
+                        .toList();
+        if (named.isEmpty()) {
+            return route(name, zone);
+        }
+        TopicRoute unusable = new TopicRoute(name, 1, 1, QueueData.PERM_INHERIT, 0);
+        return new TopicRouteData(
+                        named.stream().map(RouteAnswers::broker).toList(),
+                        named.stream().map(group -> queues(group, unusable, false)).toList(),
+                        null)
+                .encode();
+    }
+
+    /**
      * Lets producers no longer have a group's queues, or have them again.
      *
      * @return how many topics the group has

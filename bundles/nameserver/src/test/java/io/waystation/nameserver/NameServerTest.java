@@ -141,6 +141,18 @@ class NameServerTest {
     }
 
     @Test
+    void routesClusterAndGroupNamesForCreateTopic() {
+        TopicRouteData ofGroup = body(ask(route("broker-b")), TopicRouteData.class);
+        assertEquals(List.of("broker-b"), names(ofGroup));
+        assertEquals(
+                1, ofGroup.getQueueDatas().getFirst().getPerm(), "neither readable nor writable");
+        String cluster = ofGroup.getBrokerDatas().getFirst().getCluster();
+        assertEquals(
+                List.of("broker-a", "broker-b"),
+                names(body(ask(route(cluster)), TopicRouteData.class)));
+    }
+
+    @Test
     void givesARetryTopicBeforeAnyBrokerMadeIt() {
         TopicRouteData route = body(ask(route("%RETRY%workers")), TopicRouteData.class);
         assertEquals(List.of("broker-a", "broker-b"), names(route));
@@ -155,7 +167,7 @@ class NameServerTest {
     void asksForTheTopicThatIsMissingOrTooLong() {
         RemotingCommand missing = ask(request(RequestCode.GET_ROUTEINFO_BY_TOPIC));
         assertEquals(ResponseCode.INVALID_PARAMETER, missing.code());
-        RemotingCommand tooLong = ask(route("T".repeat(256)));
+        RemotingCommand tooLong = ask(route("T".repeat(391)));
         assertEquals(ResponseCode.INVALID_PARAMETER, tooLong.code());
     }
 

@@ -47,6 +47,7 @@ final class AssignmentProcessor {
                     ResponseCode.NO_PERMISSION, "retry topics are always asked by PULL");
         }
         context.topic(body.topic());
+        PopProcessor.checkNames(body.consumerGroup(), body.topic());
         context.engine()
                 .pops()
                 .putRequestMode(

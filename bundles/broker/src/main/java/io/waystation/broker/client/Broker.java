@@ -10,6 +10,8 @@ import io.waystation.broker.group.PopExpired;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.group.TransactionCheck;
 import io.waystation.broker.group.Trimmed;
+import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.broker.limits.SetAside;
 import io.waystation.broker.replica.StoreCopies;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -315,10 +317,11 @@ public final class Broker implements AutoCloseable {
     private void handle(RemotingChannel channel, RemotingCommand request) {
         AccessGate ready = requests;
         if (ready == null || isStopping) {
-            channel.respond(
-                    request.response(
-                            ResponseCode.SERVICE_NOT_AVAILABLE,
-                            ready == null ? "the broker is starting" : "the broker is stopping"));
+            ClientCompatibility.fail(
+                    channel,
+                    request,
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    ready == null ? "the broker is starting" : "the broker is stopping");
         } else {
             ready.handle(channel, request);
         }
@@ -437,11 +440,7 @@ public final class Broker implements AutoCloseable {
 
         @Override
         public void onUnreadable(long position) {
-            LOG.error(
-                    "Group {}: the message that waits at {} cannot be read, and is not delivered:"
-                            + " restore the log from a backup or another replica",
-                    options.group(),
-                    position);
+            engine.alarms().ofMaster().raise(SetAside.pendingMessage(position));
         }
 
         @Override

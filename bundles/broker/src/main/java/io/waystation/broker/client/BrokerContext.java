@@ -4,6 +4,7 @@ import io.waystation.broker.group.ConsumerGroupSettings;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupView;
 import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.wire.RemotingCommand;
@@ -105,20 +106,23 @@ record BrokerContext(
                             try {
                                 task.run();
                             } catch (WireException e) {
-                                channel.respond(
-                                        request.response(
-                                                e.responseCode(), String.valueOf(e.getMessage())));
+                                ClientCompatibility.fail(
+                                        channel,
+                                        request,
+                                        e.responseCode(),
+                                        String.valueOf(e.getMessage()));
                             } catch (RuntimeException e) {
                                 LOG.error("{} failed", request, e);
-                                channel.respond(
-                                        request.response(
-                                                ResponseCode.SYSTEM_ERROR,
-                                                "reading failed: " + e.getMessage()));
+                                ClientCompatibility.fail(
+                                        channel,
+                                        request,
+                                        ResponseCode.SYSTEM_ERROR,
+                                        "reading failed: " + e.getMessage());
                             }
                         });
         if (!isTaken) {
-            channel.respond(
-                    request.response(ResponseCode.SYSTEM_BUSY, "too many reads wait for the disk"));
+            ClientCompatibility.fail(
+                    channel, request, ResponseCode.SYSTEM_BUSY, "too many reads wait for the disk");
         }
     }
 

@@ -46,9 +46,18 @@ final class DeliveryTime {
             return nowMs + number(PropertyName.TIMER_DELAY_SEC, seconds, 1000);
         }
         String delayMs = scan.delayMs();
-        return delayMs != null
-                ? nowMs + number(PropertyName.TIMER_DELAY_MS, delayMs, 1)
-                : number(PropertyName.TIMER_DELIVER_MS, scan.deliverAt(), 1);
+        if (delayMs != null) {
+            return nowMs + number(PropertyName.TIMER_DELAY_MS, delayMs, 1);
+        }
+        return scan.deliverAt() != null
+                ? number(PropertyName.TIMER_DELIVER_MS, scan.deliverAt(), 1)
+                : startDeliverTime(scan, nowMs);
+    }
+
+    /** Consumers see this property, so a forwarded message can carry a time that has passed. */
+    private static long startDeliverTime(PropertyScan scan, long nowMs) {
+        long atMs = number(PropertyScan.START_DELIVER_TIME, scan.startDeliverTime(), 1);
+        return atMs > nowMs ? atMs : NOW;
     }
 
     /** The number in a property, in a unit; at most half of what fits, so that it can be added. */

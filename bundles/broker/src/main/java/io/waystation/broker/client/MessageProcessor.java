@@ -3,6 +3,7 @@ package io.waystation.broker.client;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.waystation.broker.group.KeyHash;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.store.MessageFinder;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.RemotingCommand;
@@ -37,7 +38,7 @@ final class MessageProcessor {
                 request,
                 () -> {
                     ByteBuf body = PooledByteBufAllocator.DEFAULT.directBuffer();
-                    boolean isFound = position >= 0 && append(position, body);
+                    boolean isFound = position >= 0 && append(request, position, body);
                     RemotingCommand response =
                             isFound
                                     ? request.response(ResponseCode.SUCCESS)
@@ -48,13 +49,14 @@ final class MessageProcessor {
                 });
     }
 
-    private boolean append(long position, ByteBuf body) {
+    private boolean append(RemotingCommand request, long position, ByteBuf body) {
         return context.view()
                 .finder()
                 .at(
                         position,
                         (offset, message) -> {
-                            body.writeBytes(message.duplicate());
+                            body.writeBytes(
+                                    ClientCompatibility.decodable(message.duplicate(), request));
                             return true;
                         });
     }
@@ -119,7 +121,8 @@ final class MessageProcessor {
                                         && body.readableBytes() + stored.totalSize()
                                                 <= BODY_BYTES_MAX;
                         if (isWanted) {
-                            body.writeBytes(message.duplicate());
+                            body.writeBytes(
+                                    ClientCompatibility.decodable(message.duplicate(), request));
                         }
                         return isWanted;
                     });

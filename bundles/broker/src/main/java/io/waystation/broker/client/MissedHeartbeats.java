@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Asks members what they subscribe to when they pull by something newer than they have announced.
- * RocketMQ's clients leave a heartbeat out while another is sent, often in the first second of a
- * consumer's life; until the next one, half a minute later, it would get no messages. Thread-safe.
+ * Asks members what they subscribe to when they pull by an SQL92 filter newer than they have
+ * announced. RocketMQ's clients leave a heartbeat out while another is sent, often in the first
+ * second of a consumer's life; until the next one, half a minute later, it would get no messages.
+ * Thread-safe.
  */
 final class MissedHeartbeats {
     private static final Logger LOG = LoggerFactory.getLogger(MissedHeartbeats.class);

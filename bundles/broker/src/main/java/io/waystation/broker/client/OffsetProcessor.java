@@ -1,7 +1,9 @@
 package io.waystation.broker.client;
 
+import io.waystation.broker.group.GroupStatus;
 import io.waystation.broker.group.Names;
 import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
@@ -24,14 +26,24 @@ final class OffsetProcessor {
 
     private final BrokerContext context;
     private final Sessions sessions;
+    private final long appendedAtStart;
 
     OffsetProcessor(BrokerContext context, Sessions sessions) {
         this.context = context;
         this.sessions = sessions;
+        appendedAtStart = context.engine().status().appendedPosition();
     }
 
     void query(RemotingChannel channel, RemotingCommand request) {
         ConsumerOffsetQueryHeader header = ConsumerOffsetQueryHeader.decode(request);
+        if (!isUpToDate() && !hasOffset(header)) {
+            ClientCompatibility.fail(
+                    channel,
+                    request,
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "this replica is not up to date and may lack the offset");
+            return;
+        }
         TopicSettings topic = context.topicWithQueue(header.topic(), header.queueId());
         long offset = context.view().offset(header.consumerGroup(), topic.queue(header.queueId()));
         if (offset >= 0) {
@@ -52,6 +64,24 @@ final class OffsetProcessor {
                                             ? request.response(ResponseCode.SUCCESS).add(OFFSET, 0)
                                             : unknown(request)));
         }
+    }
+
+    /** Whether an offset or a topic that is missing here does not exist. */
+    private boolean isUpToDate() {
+        GroupStatus status = context.engine().status();
+        return status.role() == GroupStatus.Role.MASTER
+                || (status.master() != null
+                        && status.inSync().contains(context.options().node())
+                        && status.committedPosition() >= appendedAtStart);
+    }
+
+    private boolean hasOffset(ConsumerOffsetQueryHeader header) {
+        TopicSettings topic = context.view().topic(header.topic());
+        return topic != null
+                && header.queueId() >= 0
+                && header.queueId() < Math.max(topic.readQueues(), topic.writeQueues())
+                && context.view().offset(header.consumerGroup(), topic.queue(header.queueId()))
+                        >= 0;
     }
 
     private static RemotingCommand unknown(RemotingCommand request) {

@@ -5,6 +5,8 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.waystation.broker.group.PopCommand;
 import io.waystation.broker.group.Refusal;
+import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.broker.limits.PropertyLimit;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.header.PopResponseHeader;
@@ -76,7 +78,8 @@ final class PendingPop extends PopCommand {
     }
 
     @Override
-    protected void take(Place place, int attempts, ByteBuffer message) {
+    protected void take(Place place, int attempts, ByteBuffer stored) {
+        ByteBuffer message = ClientCompatibility.decodable(stored, origin.request);
         Queue queue = new Queue(place.isRetry(), place.queueId());
         offsets.computeIfAbsent(queue, q -> new ArrayList<>()).add(place.offset());
         if (place.isRetry()) {
@@ -175,15 +178,18 @@ final class PendingPop extends PopCommand {
                         each.queue.queueId);
         List<Long> ofQueue = offsets.getOrDefault(each.queue, List.of());
         String receipt = check.at(ofQueue.getFirst(), each.message.queueOffset()).encode();
-        MessageWriter writer =
-                new MessageWriter()
-                        .copy(each.message)
-                        .topic(wanted().topic())
-                        .properties(
-                                new PropertiesWriter()
-                                        .load(each.message.propertiesBytes())
-                                        .put(PropertyName.POP_CK, receipt)
-                                        .toBuffer());
+        PropertiesWriter properties =
+                new PropertiesWriter()
+                        .load(each.message.propertiesBytes())
+                        .put(PropertyName.POP_CK, receipt);
+        MessageWriter writer = new MessageWriter().copy(each.message);
+        if (properties.length() <= PropertyLimit.BYTES_MAX) {
+            writer.topic(wanted().topic());
+        } else {
+            // No room for the receipt: clients derive it from the name of the retry topic.
+            properties.remove(PropertyName.POP_CK);
+        }
+        writer.properties(PropertyLimit.fit(properties.view()));
         ByteBuffer out = ByteBuffer.allocate(writer.size());
         writer.write(out);
         return out.flip();

@@ -54,6 +54,7 @@ final class PopProcessor {
             throw new WireException(ResponseCode.INVALID_PARAMETER, "illegal consumer group");
         }
         TopicSettings topic = context.readable(header.consumerGroup(), header.topic());
+        checkNames(header.consumerGroup(), header.topic());
         if (header.queueId() >= topic.readQueues()
                 || header.queueId() < PopCommand.ANY_QUEUE
                 || header.maxMsgNums() < 1
@@ -103,6 +104,15 @@ final class PopProcessor {
     /** Answers everybody who was kept out; when the broker stops. */
     void close() {
         keptOut.close();
+    }
+
+    /** Refuses a long group on a long dead-letter topic: its retries could not be stored. */
+    static void checkNames(String group, String topic) {
+        if (!Names.isRetry(topic) && !Names.isLegalTopic(Names.popRetryTopic(group, topic))) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "the names of consumer group and topic together are too long for POP");
+        }
     }
 
     private static String orElse(@Nullable String text, String ifEmpty) {

@@ -8,6 +8,7 @@ import io.waystation.broker.group.PopReceipt;
 import io.waystation.broker.group.Refusal;
 import io.waystation.broker.group.Reply;
 import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.limits.SetAside;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.PropertiesWriter;
@@ -29,6 +30,9 @@ final class PopRedelivery {
     private static final Logger LOG = LoggerFactory.getLogger(PopRedelivery.class);
     private static final QueueIndex.Limits ONE = new QueueIndex.Limits(1, 1, 1);
 
+    /** Longer than the interval between attempts, each of which renews the alarm. */
+    private static final long ALARM_MS = 30_000;
+
     private final BrokerContext context;
 
     PopRedelivery(BrokerContext context) {
@@ -37,10 +41,23 @@ final class PopRedelivery {
 
     /** On the group's executor. When too much is to be read, it is told again later. */
     void expired(PopExpired expired) {
-        boolean isTaken = context.readers().execute(() -> redeliver(expired));
+        boolean isTaken = context.readers().execute(() -> redeliverOrReport(expired));
         if (!isTaken) {
             LOG.debug("{} waits for the disk", expired);
         }
+    }
+
+    private void redeliverOrReport(PopExpired expired) {
+        try {
+            redeliver(expired);
+        } catch (RuntimeException e) {
+            LOG.debug("Failed to redeliver {}", expired, e);
+            report(expired.receipt().group(), e.toString());
+        }
+    }
+
+    private void report(String group, String cause) {
+        context.engine().alarms().ofMaster().raise(SetAside.popRetry(group, cause), ALARM_MS);
     }
 
     private void redeliver(PopExpired expired) {
@@ -86,7 +103,7 @@ final class PopRedelivery {
         String topic = isDead ? Names.deadLetterTopic(group) : retryTopic(group, stored.topic());
         int times = stored.reconsumeTimes() + (expired.isAttempt() ? 1 : 0);
         MessageDraft draft = RetryDraft.of(stored, topic, properties, times);
-        return new Replacement(topic, isDead ? 0 : SendCommand.ANY_QUEUE, draft);
+        return new Replacement(group, topic, isDead ? 0 : SendCommand.ANY_QUEUE, draft);
     }
 
     private static String retryTopic(String group, String topic) {
@@ -98,9 +115,12 @@ final class PopRedelivery {
         return (settings == null ? ConsumerGroupSettings.defaults(group) : settings).retriesMax();
     }
 
-    private static final class Replacement extends SendCommand {
-        Replacement(String topic, int queueId, MessageDraft draft) {
+    private final class Replacement extends SendCommand {
+        private final String group;
+
+        Replacement(String group, String topic, int queueId, MessageDraft draft) {
             super(topic, queueId, 1, List.of(draft));
+            this.group = group;
         }
 
         @Override
@@ -111,6 +131,10 @@ final class PopRedelivery {
         @Override
         public void refused(Refusal refusal) {
             LOG.debug("A message did not go to {}: {}", topic(), refusal.text());
+            if (refusal.reason() == Refusal.Reason.NO_PERMISSION
+                    || refusal.reason() == Refusal.Reason.INVALID) {
+                report(group, refusal.text());
+            }
         }
     }
 

@@ -14,6 +14,9 @@ import java.nio.charset.StandardCharsets;
  * that stands twice counts the second time, as for clients. For one thread; used again.
  */
 final class PropertyScan {
+    /** The delivery time as ONS clients set it, in ms since 1970. */
+    static final String START_DELIVER_TIME = "__STARTDELIVERTIME";
+
     private static final byte NAME_END = 1;
     private static final byte VALUE_END = 2;
     private static final byte KEY_END = ' ';
@@ -31,7 +34,11 @@ final class PropertyScan {
     private final Value producerGroup = new Value(PropertyName.PRODUCER_GROUP);
     private final Value immunity = new Value(PropertyName.CHECK_IMMUNITY_SECONDS);
     private final Value replyTo = new Value(PropertyName.REPLY_TO_CLIENT);
+    private final Value startDeliverTime = new Value(START_DELIVER_TIME);
+    private final Value receipt = new Value(PropertyName.POP_CK);
     private final Value[] all = {
+        startDeliverTime,
+        receipt,
         tags,
         keys,
         uniqueKey,
@@ -194,7 +201,17 @@ final class PropertyScan {
         return delay.isThere()
                 || deliverAt.isThere()
                 || delaySeconds.isThere()
-                || delayMs.isThere();
+                || delayMs.isThere()
+                || startDeliverTime.isThere();
+    }
+
+    @Nullable String startDeliverTime() {
+        return text(startDeliverTime);
+    }
+
+    /** Whether it carries the POP receipt of an earlier delivery. */
+    boolean hasReceipt() {
+        return receipt.isThere();
     }
 
     /** Of a half message; null when it does not say. */

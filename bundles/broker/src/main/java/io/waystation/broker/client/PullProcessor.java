@@ -4,8 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.waystation.broker.client.HeldPulls.Held;
 import io.waystation.broker.group.ConsumerGroupSettings;
+import io.waystation.broker.group.Names;
 import io.waystation.broker.group.TopicSettings;
-import io.waystation.spi.WaystationException;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.spi.store.QueueIndex.Hole;
 import io.waystation.spi.store.QueueIndex.Limits;
@@ -128,6 +129,13 @@ final class PullProcessor {
     // --- checks
 
     private TopicSettings checked(PullRequestHeader header) {
+        String group = header.consumerGroup();
+        if (header.commitsOffset()
+                ? !Names.isLegalGroup(group)
+                : group.length() > Names.GROUP_CHARS_MAX) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER, Names.illegalGroup(BrokerContext.shown(group)));
+        }
         TopicSettings topic = context.readable(header.consumerGroup(), header.topic());
         if (header.queueId() < 0 || header.queueId() >= topic.readQueues()) {
             throw new WireException(
@@ -173,7 +181,14 @@ final class PullProcessor {
                             + header.topic());
         }
         if (subscription.data().version() < header.subVersion()) {
-            missed.ask(channel, header.consumerGroup());
+            if (!header.expressionType().equals(SubscriptionData.SQL92)) {
+                // Clients filter by tag themselves, so the new tags need not be known here.
+                return tagsHash -> true;
+            }
+            if (context.routes().queues(header.topic()).size() == 1) {
+                // Requests from several broker groups can block all callback threads of a client.
+                missed.ask(channel, header.consumerGroup());
+            }
             throw new WireException(
                     ResponseCode.SUBSCRIPTION_NOT_LATEST,
                     "a newer subscription of " + header.consumerGroup() + " is on its way");
@@ -211,7 +226,8 @@ final class PullProcessor {
     private void answer(Pull pull, long from) {
         try {
             read(pull, from);
-        } catch (WaystationException e) {
+        } catch (RuntimeException e) {
+            // On the group's executor an exception would stop the group.
             LOG.error("A pull from {} failed", pull.header().topic(), e);
             pull.channel()
                     .respond(
@@ -371,7 +387,9 @@ final class PullProcessor {
                                         if (!pull.filter().passes(message)) {
                                             return false;
                                         }
-                                        body.writeBytes(message);
+                                        body.writeBytes(
+                                                ClientCompatibility.decodable(
+                                                        message, pull.request()));
                                         return true;
                                     });
             isDone = true;

@@ -2,10 +2,13 @@ package io.waystation.broker.client;
 
 import io.waystation.broker.group.KeyHash;
 import io.waystation.broker.group.MessageDraft;
+import io.waystation.broker.limits.PropertyLimit;
 import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
+
+import org.jspecify.annotations.Nullable;
 
 /** Makes messages anew out of those that a consumer could not deal with. */
 final class RetryDraft {
@@ -19,7 +22,7 @@ final class RetryDraft {
      */
     static MessageDraft of(
             StoredMessage stored, String topic, PropertiesWriter properties, int reconsumeTimes) {
-        var block = properties.toBuffer();
+        var block = PropertyLimit.fit(properties.toBuffer());
         PropertyScan scan = new PropertyScan().scan(block);
         long[] keys = scan.keyHashes(KeyHash.ofTopic(topic));
         return new MessageDraft(stored.body(), block)
@@ -37,8 +40,8 @@ final class RetryDraft {
         var before = stored.propertiesBytes();
         String originTopic = MessageProperties.get(before, PropertyName.RETRY_TOPIC);
         String originId = MessageProperties.get(before, PropertyName.ORIGIN_MESSAGE_ID);
-        String topic = originTopic == null ? stored.topic() : originTopic;
-        String id = originId == null ? stored.offsetMessageId() : originId;
+        String topic = orElse(originTopic, stored.topic());
+        String id = orElse(originId, stored.offsetMessageId());
         PropertiesWriter writer =
                 new PropertiesWriter()
                         .load(before)
@@ -50,5 +53,10 @@ final class RetryDraft {
                     .put(PropertyName.DLQ_ORIGIN_MESSAGE_ID, id);
         }
         return writer;
+    }
+
+    /** A producer can set these properties to values that cannot be written again. */
+    private static String orElse(@Nullable String value, String fallback) {
+        return value == null || value.indexOf(1) >= 0 ? fallback : value;
     }
 }

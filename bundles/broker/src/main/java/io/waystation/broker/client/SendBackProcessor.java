@@ -5,6 +5,7 @@ import io.waystation.broker.group.MessageDraft;
 import io.waystation.broker.group.Names;
 import io.waystation.broker.group.Refusal;
 import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
@@ -59,10 +60,11 @@ final class SendBackProcessor {
         if (isFound && command[0] != null) {
             context.engine().send(command[0]);
         } else {
-            channel.respond(
-                    request.response(
-                            ResponseCode.SYSTEM_ERROR,
-                            "no message of that topic is at " + header.physicalOffset()));
+            ClientCompatibility.fail(
+                    channel,
+                    request,
+                    ResponseCode.SYSTEM_ERROR,
+                    "no message of that topic is at " + header.physicalOffset());
         }
     }
 
@@ -133,7 +135,8 @@ final class SendBackProcessor {
 
         @Override
         public void refused(Refusal refusal) {
-            channel.respond(Refusals.response(request, refusal));
+            ClientCompatibility.fail(
+                    channel, request, Refusals.code(refusal.reason()), refusal.text());
         }
     }
 }

@@ -6,6 +6,7 @@ import io.waystation.broker.group.KeyHash;
 import io.waystation.broker.group.MessageDraft;
 import io.waystation.broker.group.Names;
 import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.limits.PropertyLimit;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
@@ -45,9 +46,6 @@ final class SendProcessor {
     private final SendDeduplicator resends;
     private final SendForwarder forwarder;
 
-    /** What properties may take, with room for what the broker adds. */
-    private final int propertiesBytesMax;
-
     SendProcessor(
             BrokerContext context,
             Sessions sessions,
@@ -57,10 +55,6 @@ final class SendProcessor {
         this.sessions = sessions;
         this.resends = resends;
         this.forwarder = forwarder;
-        this.propertiesBytesMax =
-                Short.MAX_VALUE
-                        - "CLUSTER___".length()
-                        - context.engine().setup().cluster().length();
     }
 
     void send(RemotingChannel channel, RemotingCommand request) {
@@ -202,16 +196,13 @@ final class SendProcessor {
         return drafts;
     }
 
-    private MessageDraft draft(
-            ByteBuffer body, ByteBuffer properties, String topic, PropertyScan scan) {
-        if (properties.remaining() > propertiesBytesMax) {
-            throw illegal(
-                    "the properties have "
-                            + properties.remaining()
-                            + " bytes, more than the "
-                            + propertiesBytesMax
-                            + " allowed");
-        }
+    private MessageDraft draft(ByteBuffer body, ByteBuffer sent, String topic, PropertyScan scan) {
+        // A POP consumer would acknowledge a forwarded message with its old receipt.
+        ByteBuffer properties =
+                scan.hasReceipt()
+                        ? new PropertiesWriter().load(sent).remove(PropertyName.POP_CK).view()
+                        : sent;
+        PropertyLimit.check(properties, topic, context.engine().setup().cluster());
         long[] keys = scan.keyHashes(KeyHash.ofTopic(topic));
         return new MessageDraft(body, properties)
                 .checked(crc(body))
@@ -220,9 +211,8 @@ final class SendProcessor {
                 .withCluster(scan.hasCluster());
     }
 
-    private static void refuseInBatch(SendRequestHeader header, PropertyScan scan) {
-        String level = scan.delay();
-        boolean isDelayed = scan.isDelayed() && !"0".equals(level);
+    private void refuseInBatch(SendRequestHeader header, PropertyScan scan) {
+        boolean isDelayed = scan.isDelayed() && deliverAtMs(scan) != DeliveryTime.NOW;
         if (isDelayed || isHalf(header, scan)) {
             throw illegal("messages of a batch can neither be delayed nor wait for a transaction");
         }

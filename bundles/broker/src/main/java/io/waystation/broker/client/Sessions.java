@@ -43,6 +43,7 @@ final class Sessions {
     private static final int GROUPS_PER_CLIENT_MAX = 1_024;
 
     private static final int GROUPS_MAX = 100_000;
+    private static final int ID_CHARS_MAX = 1_024;
 
     private final GroupEngine engine;
     private final NodeClock clock;
@@ -115,6 +116,7 @@ final class Sessions {
         if (session.producerGroup().equals(producerGroup)) {
             return;
         }
+        checkId("producer group", producerGroup);
         session.producerGroup(producerGroup);
         Set<RemotingChannel> known = senders.get(producerGroup);
         boolean isKnown = known != null && known.contains(channel);
@@ -144,6 +146,7 @@ final class Sessions {
      * first heartbeat. On the connection's I/O thread.
      */
     void requester(String clientId, RemotingChannel channel) {
+        checkId("client id", clientId);
         if (requesters.get(clientId) != channel && requesters.size() < GROUPS_MAX) {
             requesters.put(clientId, channel);
             watch(channel);
@@ -155,19 +158,26 @@ final class Sessions {
         return requesters.get(clientId);
     }
 
+    private static void checkId(String what, String id) {
+        if (id.length() > ID_CHARS_MAX) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "the " + what + " has more than " + ID_CHARS_MAX + " characters");
+        }
+    }
+
     private void checkSize(HeartbeatData heartbeat) {
         int groups = heartbeat.consumers().size() + heartbeat.producerGroups().size();
         if (groups > GROUPS_PER_CLIENT_MAX || consumers.size() + producers.size() > GROUPS_MAX) {
             throw new WireException(ResponseCode.SYSTEM_BUSY, "too many groups");
         }
+        checkId("client id", heartbeat.clientId());
+        heartbeat.producerGroups().forEach(group -> checkId("producer group", group));
         for (ConsumerData consumer : heartbeat.consumers()) {
             if (!Names.isLegalGroup(consumer.groupName())) {
                 throw new WireException(
                         ResponseCode.INVALID_PARAMETER,
-                        "'"
-                                + BrokerContext.shown(consumer.groupName())
-                                + "' is not a legal consumer group: 1 to 120 letters, digits,"
-                                + " % | _ -");
+                        Names.illegalGroup(BrokerContext.shown(consumer.groupName())));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.waystation.broker.group;
 
+import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
 
@@ -28,6 +29,7 @@ final class DueRunner {
     private final BatchPipeline pipeline;
     private final SerialExecutor executor;
     private final NodeClock clock;
+    private final GroupEvents events;
     private final Action action;
     private final Runnable wake;
 
@@ -60,6 +62,7 @@ final class DueRunner {
         this.pipeline = parts.pipeline();
         this.executor = executor;
         this.clock = clock;
+        this.events = parts.events();
         this.action = action;
         this.wake = wake;
     }
@@ -111,7 +114,7 @@ final class DueRunner {
             pipeline.seal();
             long bytes = 0;
             for (int i = 0; i < round.size() && bytes < ROUND_BYTES_MAX; i++) {
-                long took = action.run(round.get(i));
+                long took = runOrSetAside(round.get(i));
                 if (took == Action.IMPOSSIBLE) {
                     window.remove(round.get(i));
                 } else {
@@ -123,6 +126,21 @@ final class DueRunner {
             throw e;
         }
         pipeline.completeLater(new RoundEnd());
+    }
+
+    /** On a failure the engine abandons the round; the next one runs without the cause. */
+    private long runOrSetAside(Due due) {
+        try {
+            return action.run(due);
+        } catch (RuntimeException e) {
+            // A WaystationException is about the group or its store, not about this message.
+            if (!(e instanceof WaystationException)) {
+                window.remove(due);
+                events.onUnreadable(due.position());
+                wake.run();
+            }
+            throw e;
+        }
     }
 
     private void arm(long timeMs, long delayMs) {

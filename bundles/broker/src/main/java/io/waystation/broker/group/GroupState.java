@@ -276,6 +276,10 @@ final class GroupState {
 
     private void putOffset(QueueKey key, long offset, StateChanges changes) {
         byte[] stateKey = StateKeys.queue(StateKeys.OFFSET, key.group(), key.queue());
+        if (stateKey.length > StateChanges.KEY_BYTES_MAX) {
+            // Earlier releases logged such offsets, which no store can hold, unacknowledged.
+            return;
+        }
         if (offset < 0) {
             offsetsOf(key.group()).remove(key.queue());
             changes.delete(stateKey);

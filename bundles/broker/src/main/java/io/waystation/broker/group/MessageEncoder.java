@@ -1,5 +1,6 @@
 package io.waystation.broker.group;
 
+import io.waystation.broker.limits.PropertyLimit;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
@@ -116,9 +117,10 @@ final class MessageEncoder {
     private void putProperties(ByteBuffer out, MessageDraft draft) {
         int lengthAt = out.position();
         out.putShort((short) 0);
-        ByteBuffer properties = draft.properties();
+        ByteBuffer properties = PropertyLimit.fit(draft.properties());
         out.put(properties.duplicate());
-        if (!draft.hasCluster()) {
+        if (!draft.hasCluster()
+                && properties.remaining() + cluster.length < PropertyLimit.BYTES_MAX) {
             if (properties.hasRemaining()
                     && properties.get(properties.limit() - 1) != PROPERTY_END) {
                 out.put(PROPERTY_END);

@@ -18,8 +18,13 @@ public final class Names {
     public static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
 
     private static final int TOPIC_CHARS_MAX = 127;
-    private static final int DERIVED_TOPIC_CHARS_MAX = 255;
-    private static final int GROUP_CHARS_MAX = 120;
+
+    /** As older clients allow. */
+    public static final int GROUP_CHARS_MAX = 255;
+
+    /** The POP retry topic of the longest group and topic; it fits in a state key. */
+    private static final int DERIVED_TOPIC_CHARS_MAX =
+            RETRY_PREFIX.length() + GROUP_CHARS_MAX + 1 + TOPIC_CHARS_MAX;
 
     /** Topics that clients never send to: they belong to the server. */
     private static final Set<String> NOT_FOR_SENDING =
@@ -45,6 +50,12 @@ public final class Names {
 
     public static boolean isLegalGroup(String group) {
         return !group.isEmpty() && group.length() <= GROUP_CHARS_MAX && isLegalText(group);
+    }
+
+    /** Returns the error text for a name that is not {@linkplain #isLegalGroup legal}. */
+    public static String illegalGroup(String group) {
+        return "'%s' is not a legal consumer group: 1 to %d letters, digits, %% | _ -"
+                .formatted(group, GROUP_CHARS_MAX);
     }
 
     public static boolean isRetry(String topic) {

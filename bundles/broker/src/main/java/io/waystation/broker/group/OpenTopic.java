@@ -13,7 +13,7 @@ final class OpenTopic {
     OpenTopic(TopicSettings settings) {
         this.settings = settings;
         this.nameBytes = settings.name().getBytes(StandardCharsets.UTF_8);
-        this.queues = new QueueCursor[settings.writeQueues()];
+        this.queues = new QueueCursor[Math.max(settings.writeQueues(), settings.readQueues())];
     }
 
     TopicSettings settings() {

@@ -149,7 +149,9 @@ final class PendingMessage {
             skip(Long.BYTES);
             ByteBuffer messageBody = take(in.getInt());
             ByteBuffer topic = take(hasLongTopic ? in.getShort() : in.get());
-            ByteBuffer properties = take(in.getShort());
+            // The length field overflowed in some retries that earlier releases stored.
+            skip(Short.BYTES);
+            ByteBuffer properties = take(in.remaining());
             MessageDraft draft =
                     new MessageDraft(messageBody, properties)
                             .checked(bodyCrc)

@@ -152,13 +152,15 @@ final class SendWriter {
             return new Refusal(
                     Reason.NO_PERMISSION, "topic " + command.topic() + " may not be written to");
         }
-        if (command.queueId() >= settings.writeQueues()) {
+        // Producers keep their route for a while after the write queues shrink.
+        int queues = Math.max(settings.writeQueues(), settings.readQueues());
+        if (command.queueId() >= queues) {
             return new Refusal(
                     Reason.QUEUE_OUT_OF_RANGE,
                     "topic "
                             + command.topic()
                             + " has "
-                            + settings.writeQueues()
+                            + queues
                             + " queues: there is no queue "
                             + command.queueId());
         }

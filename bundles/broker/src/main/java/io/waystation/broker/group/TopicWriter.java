@@ -181,11 +181,7 @@ final class TopicWriter {
 
     private static @Nullable Refusal problemOf(ConsumerGroupSettings group) {
         if (!Names.isLegalGroup(group.name())) {
-            return new Refusal(
-                    Reason.INVALID,
-                    "'"
-                            + group.name()
-                            + "' is not a legal consumer group: 1 to 120 letters, digits, % | _ -");
+            return new Refusal(Reason.INVALID, Names.illegalGroup(group.name()));
         }
         if (isOutOfRange(group.retryQueues())) {
             return new Refusal(

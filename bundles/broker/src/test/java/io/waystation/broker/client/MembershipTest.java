@@ -73,12 +73,13 @@ final class MembershipTest {
 
     /** As RocketMQ's clients do when a heartbeat is under way: they leave out the next. */
     @Test
-    void asksAMemberWhoseSubscriptionIsNewerThanItsHeartbeat() throws Exception {
+    void asksAMemberWhoseSqlFilterIsNewerThanItsHeartbeat() throws Exception {
         Client member = fixture.client();
         assertCode(0, member.call(heartbeat("c1", "g", "T", "A", 1)));
         assertNotified(member);
         assertCode(0, member.call(send("T", 0, "for B", property("TAGS", "B"))));
         RemotingCommand pull = pull("g", "T", 0, 0, 0, "").remove("subVersion");
+        pull.remove("expressionType").add("expressionType", "SQL92");
         assertCode(ResponseCode.SUBSCRIPTION_NOT_LATEST, member.call(pull.add("subVersion", 2)));
 
         RemotingCommand asked = member.asked().poll(BrokerFixture.WAIT_S, TimeUnit.SECONDS);

@@ -195,7 +195,7 @@ final class SendAndPullTest {
         RemotingCommand latest = pull("g", "T", 0, 0, 0, "").remove("subVersion");
         assertEquals(List.of("b"), bodies(client.call(latest.add("subVersion", 5))));
         RemotingCommand newer = pull("g", "T", 0, 0, 0, "").remove("subVersion");
-        assertCode(25, client.call(newer.add("subVersion", 6)));
+        assertEquals(List.of("a", "b", "none"), bodies(client.call(newer.add("subVersion", 6))));
         assertCode(24, client.call(pull("g", "%RETRY%g", 0, 0, 0, "")));
     }
 

@@ -12,6 +12,9 @@ import java.util.function.BiConsumer;
  * #clear}.
  */
 public final class StateChanges {
+    /** Maximum length of a key. */
+    public static final int KEY_BYTES_MAX = 400;
+
     private final List<byte[]> keys = new ArrayList<>();
     private final List<byte @Nullable []> values = new ArrayList<>();
     private final BitSet isNew = new BitSet();

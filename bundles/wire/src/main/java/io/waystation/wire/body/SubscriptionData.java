@@ -31,7 +31,8 @@ public final class SubscriptionData {
             long version) {
         this.topic = topic;
         this.expression = expression;
-        this.expressionType = expressionType;
+        // The Go client leaves the type empty by default.
+        this.expressionType = expressionType.isEmpty() ? TAG : expressionType;
         this.tags = Collections.unmodifiableList(tags);
         this.tagHashes = Collections.unmodifiableList(tagHashes);
         this.version = version;
@@ -48,7 +49,7 @@ public final class SubscriptionData {
         List<String> tags = new ArrayList<>();
         List<Integer> hashes = new ArrayList<>();
         boolean all = expression.isEmpty() || expression.equals(ALL);
-        if (expressionType.equals(TAG) && !all) {
+        if ((expressionType.isEmpty() || expressionType.equals(TAG)) && !all) {
             for (String part : expression.split("\\|\\|", TAGS_MAX + 1)) {
                 String tag = part.trim();
                 if (!tag.isEmpty() && !tags.contains(tag)) {

@@ -24,6 +24,9 @@ public final class Names {
     public static final int DERIVED_TOPIC_CHARS_MAX = 255;
     public static final int GROUP_CHARS_MAX = 120;
 
+    /** Retry and dead-letter topics of groups with up to 255 characters, as older clients allow. */
+    public static final int LONG_DERIVED_TOPIC_CHARS_MAX = 390;
+
     private static final String SYMBOLS = "%|-_";
 
     private Names() {}
@@ -33,7 +36,7 @@ public final class Names {
         boolean derived = name.startsWith(RETRY_PREFIX) || name.startsWith(DLQ_PREFIX);
         // The POP retry topic of a group may join its parts by a plus.
         String symbols = derived ? SYMBOLS + "+" : SYMBOLS;
-        int max = derived ? DERIVED_TOPIC_CHARS_MAX : TOPIC_CHARS_MAX;
+        int max = derived ? LONG_DERIVED_TOPIC_CHARS_MAX : TOPIC_CHARS_MAX;
         return problem("topic", name, symbols, max);
     }
 

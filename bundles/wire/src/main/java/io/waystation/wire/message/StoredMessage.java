@@ -55,6 +55,11 @@ public final class StoredMessage {
         return this;
     }
 
+    /** Returns whether the message at the buffer's position has a topic of more than 127 bytes. */
+    public static boolean hasLongTopic(ByteBuffer message) {
+        return message.getInt(message.position() + Layout.MAGIC) == Layout.MAGIC_V2;
+    }
+
     private void locate(int end, boolean longTopic) {
         int sysFlag = sysFlag();
         storeTimestampAt =
@@ -66,9 +71,11 @@ public final class StoredMessage {
         topicLength = length(topicLengthAt, topicLengthBytes, end, "topic");
         topicAt = topicLengthAt + topicLengthBytes;
         int propertiesLengthAt = topicAt + topicLength;
-        propertiesLength = length(propertiesLengthAt, Short.BYTES, end, "properties");
         propertiesAt = propertiesLengthAt + Short.BYTES;
-        if (propertiesAt + propertiesLength != end) {
+        propertiesLength = end - propertiesAt;
+        // Compares 16 bits: in some stored retries and dead letters the length field overflowed.
+        if (propertiesLength < 0
+                || buffer.getShort(propertiesLengthAt) != (short) propertiesLength) {
             throw bad("parts do not add up to size", totalSize);
         }
     }

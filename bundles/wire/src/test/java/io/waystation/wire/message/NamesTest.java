@@ -29,8 +29,8 @@ class NamesTest {
     void boundsLengths() {
         assertNull(Names.topicProblem("x".repeat(127)));
         assertNotNull(Names.topicProblem("x".repeat(128)));
-        assertNull(Names.topicProblem("%DLQ%" + "x".repeat(250)));
-        assertNotNull(Names.topicProblem("%DLQ%" + "x".repeat(251)));
+        assertNull(Names.topicProblem("%DLQ%" + "x".repeat(385)));
+        assertNotNull(Names.topicProblem("%DLQ%" + "x".repeat(386)));
         assertNull(Names.groupProblem("x".repeat(120)));
         assertNotNull(Names.groupProblem("x".repeat(121)));
         assertNotNull(Names.groupProblem("g g"));

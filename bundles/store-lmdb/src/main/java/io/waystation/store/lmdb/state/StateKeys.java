@@ -1,6 +1,7 @@
 package io.waystation.store.lmdb.state;
 
 import io.waystation.spi.Check;
+import io.waystation.spi.store.StateChanges;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -8,7 +9,6 @@ import java.util.Arrays;
 /** The keys of the state environment: a tag, then the rest. */
 final class StateKeys {
     static final int TAG_LENGTH = 1;
-    private static final int STATE_KEY_BYTES_MAX = 400;
 
     private static final byte META = 1;
     private static final byte SEGMENT = 2;
@@ -42,7 +42,7 @@ final class StateKeys {
 
     static void check(byte[] stateKey) {
         Check.that(
-                stateKey.length > 0 && stateKey.length <= STATE_KEY_BYTES_MAX,
+                stateKey.length > 0 && stateKey.length <= StateChanges.KEY_BYTES_MAX,
                 "a key of %s bytes",
                 stateKey.length);
     }

@@ -1,0 +1,77 @@
+package io.waystation.broker.limits;
+
+import io.waystation.wire.Language;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.message.MessageWriter;
+import io.waystation.wire.message.PropertyName;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** Adapts responses that a client would misread at the cost of messages. Thread-safe. */
+public final class ClientCompatibility {
+    private static final int VERSION_5_0_0 = 413;
+    private static final int GO = Language.number("GO");
+
+    private ClientCompatibility() {}
+
+    /** Reports a temporary failure in a form that makes the client try again. */
+    public static void fail(
+            RemotingChannel channel, RemotingCommand request, int code, String remark) {
+        if (request.code() == RequestCode.QUERY_CONSUMER_OFFSET && isBefore5(request)) {
+            // These clients read any error code as "no offset" and skip their backlog. The Java
+            // client treats a response without an offset as a failed query.
+            if (request.language() == Language.JAVA) {
+                channel.respond(request.response(ResponseCode.SUCCESS, remark));
+            } else {
+                channel.close();
+            }
+        } else if (request.code() == RequestCode.CONSUMER_SEND_MSG_BACK
+                && request.language() == GO) {
+            // The Go client reads any response as success and forgets the message.
+            channel.close();
+        } else {
+            channel.respond(request.response(code, remark));
+        }
+    }
+
+    /**
+     * Returns a stored message in a form that the client can decode, normally the same buffer.
+     * Earlier releases stored retries and dead letters with oversized properties. Clients before
+     * 5.0 cannot decode a long topic, which only retries and dead letters have; they get the
+     * original topic.
+     */
+    public static ByteBuffer decodable(ByteBuffer message, RemotingCommand request) {
+        boolean needsShortTopic = isBefore5(request) && StoredMessage.hasLongTopic(message);
+        if (!needsShortTopic && message.remaining() <= PropertyLimit.BYTES_MAX) {
+            return message;
+        }
+        StoredMessage stored = new StoredMessage().wrap(message, message.position());
+        ByteBuffer properties = stored.propertiesBytes();
+        if (!needsShortTopic && properties.remaining() <= PropertyLimit.BYTES_MAX) {
+            return message;
+        }
+        MessageWriter writer =
+                new MessageWriter().copy(stored).properties(PropertyLimit.fit(properties));
+        if (needsShortTopic) {
+            String original = stored.property(PropertyName.RETRY_TOPIC);
+            byte[] topic =
+                    original == null
+                            ? stored.topicBytes()
+                            : original.getBytes(StandardCharsets.UTF_8);
+            writer.topic(Arrays.copyOf(topic, Math.min(topic.length, Byte.MAX_VALUE)));
+        }
+        ByteBuffer out = ByteBuffer.allocate(writer.size());
+        writer.write(out);
+        return out.flip();
+    }
+
+    private static boolean isBefore5(RemotingCommand request) {
+        return request.version() < VERSION_5_0_0;
+    }
+}

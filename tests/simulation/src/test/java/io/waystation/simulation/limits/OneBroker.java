@@ -1,0 +1,216 @@
+package io.waystation.simulation.limits;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.client.Broker;
+import io.waystation.broker.client.BrokerOptions;
+import io.waystation.broker.client.NodeServices;
+import io.waystation.broker.client.NodeThreads;
+import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.single.SingleReplicationStrategy;
+import io.waystation.nameserver.LocalNameServer;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.access.AccessRules;
+import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.mastership.Mastership;
+import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.ZoneNetworks;
+import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.NodeChannel;
+import io.waystation.spi.transport.NodeTransport;
+import io.waystation.store.lmdb.LmdbGroupStoreProvider;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.net.IoThreads;
+import io.waystation.wire.net.RemotingChannel;
+import io.waystation.wire.net.RemotingClient;
+import io.waystation.wire.net.RemotingOptions;
+import io.waystation.wire.net.RequestRouter;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** A standalone broker on a real store, with a name server and one client connection. */
+final class OneBroker implements AutoCloseable {
+    /** Guards against hanging only. */
+    static final int TIMEOUT_MS = Integer.getInteger("limits.timeoutMs", 120_000);
+
+    /** Exceptions that escaped from the broker's tasks. */
+    final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+
+    private final Path directory;
+    private final LocalNameServer nameServer = new LocalNameServer();
+    private final NodeThreads threads;
+    private final IoThreads clientThreads = new IoThreads("limits-client", 1);
+    private final RemotingClient client =
+            new RemotingClient(clientThreads, new RequestRouter(), new RemotingOptions());
+    private Broker broker;
+    private RemotingChannel connection;
+
+    OneBroker(Path directory) {
+        this(directory, new NodeThreads());
+    }
+
+    OneBroker(Path directory, NodeThreads threads) {
+        this.directory = directory;
+        this.threads = threads;
+        open();
+        attach();
+    }
+
+    private void open() {
+        Map<String, Object> smallFiles =
+                Map.of(
+                        "store.state.bytesMax",
+                        64L << 20,
+                        "store.journal.firstFileBytes",
+                        1L << 20,
+                        "store.journal.fileBytes",
+                        8L << 20);
+        broker =
+                new Broker(
+                        options(),
+                        new NodeServices(
+                                new LmdbGroupStoreProvider(smallFiles),
+                                nameServer.registry(),
+                                new ClientZones("", () -> ZoneNetworks.NONE),
+                                () -> AccessRules.NONE,
+                                new NoPeers(),
+                                (group, identity, logEnd, options) -> Mastership.NONE,
+                                new ThreadEnvironment((name, failure) -> failures.add(failure)),
+                                threads));
+        connection = connect();
+    }
+
+    private BrokerOptions options() {
+        return new BrokerOptions(
+                new NodeId("n1"),
+                "default",
+                "DefaultCluster",
+                new GroupName("broker-a"),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                "127.0.0.1",
+                directory,
+                "single",
+                BrokerOptions.Replicas.ALONE,
+                new GroupSetup.Topics(true, 4),
+                GroupSetup.Retention.FOREVER,
+                new GroupSetup.Pending(
+                        List.of(30L),
+                        3_600_000,
+                        1 << 20,
+                        new GroupSetup.Transactions(200, 100, 1, 1_000)));
+    }
+
+    /** Makes the broker master. */
+    void attach() {
+        broker.attach(new SingleReplicationStrategy());
+        await("a master", this::isMaster);
+    }
+
+    /** Restarts the broker, which has no strategy until {@link #attach}. */
+    void reopen() {
+        broker.close();
+        open();
+    }
+
+    boolean isMaster() {
+        return broker.status().role() == GroupStatus.Role.MASTER;
+    }
+
+    String nameServer() {
+        return nameServer.endpoint();
+    }
+
+    InetSocketAddress address() {
+        String endpoint = broker.endpoint();
+        return new InetSocketAddress(
+                InetAddress.getLoopbackAddress(),
+                Integer.parseInt(endpoint.substring(endpoint.indexOf(':') + 1)));
+    }
+
+    RemotingChannel connect() {
+        return client.connect(address(), TIMEOUT_MS).join();
+    }
+
+    /** Returns the response, which need not be released. */
+    RemotingCommand call(RemotingCommand request) {
+        RemotingCommand response = connection.call(request, TIMEOUT_MS).join();
+        return response.withBody(response.bodyBytes());
+    }
+
+    RemotingCommand expect(int code, RemotingCommand request) {
+        RemotingCommand response = call(request);
+        assertEquals(code, response.code(), response.remark());
+        return response;
+    }
+
+    RemotingCommand ok(RemotingCommand request) {
+        return expect(ResponseCode.SUCCESS, request);
+    }
+
+    /** Repeats a pull or POP request until it returns messages. */
+    List<StoredMessage> receive(Supplier<RemotingCommand> request) {
+        List<StoredMessage> received = new ArrayList<>();
+        await(
+                "messages of " + request.get().optionalText("topic"),
+                () -> received.addAll(Requests.messages(call(request.get()))));
+        return received;
+    }
+
+    /** Waits for the message at an offset of queue 0. */
+    StoredMessage message(String topic, long offset) {
+        return receive(() -> Requests.pull("reader", topic, 0, offset)).getFirst();
+    }
+
+    void await(String what, BooleanSupplier condition) {
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+        while (!condition.getAsBoolean()) {
+            assertTrue(
+                    System.nanoTime() - deadlineNs < 0,
+                    () -> "Timed out waiting for " + what + "; first failure: " + failures.peek());
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        broker.close();
+        threads.close();
+        clientThreads.close();
+        nameServer.close();
+    }
+
+    private static final class NoPeers implements NodeTransport {
+        @Override
+        public NodeId self() {
+            return new NodeId("n1");
+        }
+
+        @Override
+        public Set<NodeId> nodes() {
+            return Set.of(self());
+        }
+
+        @Override
+        public NodeChannel open(String name, ChannelListener listener) {
+            throw new IllegalStateException("A standalone broker has no peers");
+        }
+    }
+}

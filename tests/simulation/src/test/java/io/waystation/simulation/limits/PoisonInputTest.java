@@ -1,0 +1,85 @@
+package io.waystation.simulation.limits;
+
+import static io.waystation.simulation.limits.Requests.body;
+import static io.waystation.simulation.limits.Requests.committingPull;
+import static io.waystation.simulation.limits.Requests.onQueue;
+import static io.waystation.simulation.limits.Requests.pop;
+import static io.waystation.simulation.limits.Requests.property;
+import static io.waystation.simulation.limits.Requests.send;
+import static io.waystation.simulation.limits.Requests.sendBack;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.message.StoredMessage;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+
+/** Single requests at a limit, which must neither stop the group nor block other messages. */
+final class PoisonInputTest {
+    private static final String LARGE_VALUE = "x".repeat(32_625);
+
+    /** What RocketMQ's producer sends for one large user property. */
+    static final String LARGE_PROPERTIES =
+            property("large", LARGE_VALUE)
+                    + property("UNIQ_KEY", "A".repeat(56))
+                    + property("WAIT", true);
+
+    private OneBroker broker;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        broker = new OneBroker(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        broker.close();
+    }
+
+    @Test
+    void retriesAMessageWithLargePropertiesAndDeliversLaterTimers() {
+        broker.ok(send("Orders", "large", LARGE_PROPERTIES));
+        broker.ok(sendBack("g", broker.message("Orders", 0), 0));
+        broker.ok(send("Other", "timer", property("DELAY", 1)));
+
+        assertEquals("timer", body(broker.message("Other", 0)));
+        StoredMessage retry = broker.message("%RETRY%g", 0);
+        assertIntact(retry);
+        broker.ok(sendBack("g", retry, -1));
+        assertIntact(broker.message("%DLQ%g", 0));
+    }
+
+    static void assertIntact(StoredMessage message) {
+        assertEquals(LARGE_VALUE, message.property("large"));
+        assertEquals("A".repeat(56), message.property("UNIQ_KEY"));
+        assertEquals("Orders", message.property("RETRY_TOPIC"));
+    }
+
+    @Test
+    void redeliversAPoppedMessageWithLargeProperties() {
+        broker.ok(send("Orders", "large", LARGE_PROPERTIES));
+        broker.ok(pop("g", "Orders", 1));
+        assertIntact(broker.receive(() -> pop("g", "Orders", 60_000)).getFirst());
+    }
+
+    @Test
+    void refusesPropertiesThatLeaveNoRoomForTheOriginalTopic() {
+        broker.expect(
+                ResponseCode.MESSAGE_ILLEGAL, send("T".repeat(127), "large", LARGE_PROPERTIES));
+    }
+
+    @Test
+    void refusesToCommitAnOffsetForAnOverlongGroupName() {
+        broker.ok(send("T", "first", ""));
+        broker.expect(ResponseCode.INVALID_PARAMETER, committingPull("g".repeat(391), "T"));
+        broker.ok(onQueue(RequestCode.UPDATE_CONSUMER_OFFSET, "g", "T", 0).add("commitOffset", 1));
+        broker.ok(send("T", "second", ""));
+    }
+}

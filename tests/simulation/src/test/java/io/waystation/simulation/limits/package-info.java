@@ -1,0 +1,2 @@
+/** Tests of a real broker at and beyond its limits. */
+package io.waystation.simulation.limits;
