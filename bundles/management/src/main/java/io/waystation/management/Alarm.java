@@ -46,6 +46,8 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         NODE_SILENT,
         /** A replica is not in sync, or far behind. */
         REPLICA_BEHIND,
+        /** The committed log on the node that the subject names differs from the group's. */
+        REPLICA_DIVERGED,
         /** A replica has raised an alarm whose kind is not listed here; the subject names it. */
         REPLICA,
         /** A node's disk is almost full. */

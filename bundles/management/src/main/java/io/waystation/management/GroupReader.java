@@ -274,7 +274,7 @@ final class GroupReader {
                 facts.address(),
                 facts.state(),
                 standing.inSync,
-                standing.electable,
+                standing.electable && !facts.isDiverged(),
                 standing.drained,
                 standing.inDoubt,
                 facts.committed(),

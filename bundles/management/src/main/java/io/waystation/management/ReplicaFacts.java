@@ -2,6 +2,7 @@ package io.waystation.management;
 
 import io.waystation.management.Replica.State;
 import io.waystation.spi.Term;
+import io.waystation.spi.alarm.ReplicaAlarm;
 
 import java.util.List;
 import java.util.Locale;
@@ -55,6 +56,15 @@ record ReplicaFacts(String address, Map<String, String> facts) {
 
     List<String> inSync() {
         return Stream.of(text("inSync").split(",", -1)).filter(name -> !name.isEmpty()).toList();
+    }
+
+    /** Whether the replica has found that its own log differs from the group's. */
+    boolean isDiverged() {
+        return ReplicaAlarm.listIn(facts).stream()
+                .anyMatch(
+                        alarm ->
+                                alarm.kind().equals(Alarm.Kind.REPLICA_DIVERGED.name())
+                                        && alarm.subject().equals(node()));
     }
 
     long committed() {

@@ -83,7 +83,6 @@ public final class Broker implements AutoCloseable {
     private final MastershipHandOver handOver;
     private volatile @Nullable AccessGate requests;
     private volatile @Nullable Runnable whenReady;
-    private volatile @Nullable Runnable whenRebuilt;
 
     private volatile boolean isStopping;
 
@@ -194,12 +193,14 @@ public final class Broker implements AutoCloseable {
     }
 
     /**
-     * Calls back once, on the group's executor, when this replica's data is to be replaced: a copy
+     * Calls back once, on a thread of the group, when this replica's data is to be replaced: a copy
      * of another's takes its place when this is closed and another broker made. To be set before a
      * strategy is attached; without it no data is ever replaced.
      */
     public void whenRebuilt(Runnable callback) {
-        whenRebuilt = callback;
+        if (home != null) {
+            home.rebuilds().whenRebuilt(callback);
+        }
     }
 
     /**
@@ -349,20 +350,6 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    private void retire(StoreCopies copies, Runnable callback) {
-        engine.retire(
-                () -> {
-                    try {
-                        copies.accept();
-                    } catch (WaystationException e) {
-                        LOG.error("Group {}: {}", options.group(), e.getMessage());
-                    }
-                    // Without the copy the old data is opened again, and asks for another one.
-                    callback.run();
-                },
-                copies::discard);
-    }
-
     /** What the engine tells, on the group's executor. */
     private final class Events implements GroupEvents {
         @Override
@@ -394,10 +381,8 @@ public final class Broker implements AutoCloseable {
 
         @Override
         public void onRebuild(NodeId from) {
-            Runnable callback = whenRebuilt;
-            if (home != null && callback != null) {
-                StoreCopies copies = home.copies();
-                copies.fetch(from, () -> retire(copies, callback));
+            if (home != null) {
+                home.rebuilds().rebuildLagging(from);
             }
         }
 

@@ -4,8 +4,10 @@ import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.ReplicaControl;
 import io.waystation.broker.replica.QuarantineFolder;
 import io.waystation.broker.replica.QuarantinedTail;
+import io.waystation.broker.replica.Rebuilds;
 import io.waystation.broker.replica.ReplicaFolder;
 import io.waystation.broker.replica.StoreCopies;
+import io.waystation.broker.replica.verify.ReplicaVerifier;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.MessageLog;
@@ -32,6 +34,8 @@ final class ReplicaHome implements AutoCloseable {
     private final NodeChannel channel;
     private final MessageLog log;
     private final StoreCopies copies;
+    private final Rebuilds rebuilds;
+    private final ReplicaVerifier verifier;
     private final ReplicaControl control;
     private Mastership mastership = Mastership.NONE;
 
@@ -57,10 +61,14 @@ final class ReplicaHome implements AutoCloseable {
                         store,
                         node.transport(),
                         node.environment());
+        this.rebuilds = new Rebuilds(engine, copies);
+        this.verifier =
+                new ReplicaVerifier(
+                        engine, store, node.transport(), node.environment(), quarantine, rebuilds);
     }
 
-    StoreCopies copies() {
-        return copies;
+    Rebuilds rebuilds() {
+        return rebuilds;
     }
 
     /** Whether the replica's data is that of an id. */
@@ -119,6 +127,7 @@ final class ReplicaHome implements AutoCloseable {
     @Override
     public synchronized void close() {
         mastership.leave();
+        verifier.close();
         copies.close();
         channel.close();
     }

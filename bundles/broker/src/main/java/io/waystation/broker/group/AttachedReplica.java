@@ -158,6 +158,14 @@ final class AttachedReplica implements AutoCloseable {
 
     // --- its data is replaced
 
+    /** Whether the group elects its own master and these other replicas are no majority of it. */
+    boolean isNeededForQuorum(Set<NodeId> others) {
+        Set<NodeId> members = new TreeSet<>(decisions.desiredMembers());
+        members.add(context.node());
+        return strategy.isSelfElected()
+                && members.stream().filter(others::contains).count() <= members.size() / 2;
+    }
+
     /** Whether its data has to be replaced by a copy of another node's. */
     boolean hasToBeRebuilt() {
         return hasToBeRebuilt;

@@ -69,13 +69,9 @@ final class DecisionWatch implements Mastership {
         return isAsked ? null : Map.of();
     }
 
-    /**
-     * Whether these nodes are a majority of a self-electing group; false while its members are
-     * unknown.
-     */
-    boolean isQuorum(Set<NodeId> nodes) {
-        List<NodeId> members = desiredMembers;
-        return members.stream().filter(nodes::contains).count() > members.size() / 2;
+    /** The desired members of a self-electing group; empty while they are unknown. */
+    List<NodeId> desiredMembers() {
+        return desiredMembers;
     }
 
     /** Transfers leadership if this replica leads a self-electing group. */

@@ -55,7 +55,7 @@ public final class ReplicaControl {
      *
      * @param successor takes over if this replica wins such an election meanwhile; null if none is
      *     known
-     * @param healthy the other replicas that are in sync and have correct data
+     * @param healthy the other replicas that are in sync and will keep voting
      * @param whenStopped called on the group's executor if the log is no longer written
      */
     public void withdraw(@Nullable NodeId successor, Set<NodeId> healthy, Runnable whenStopped) {
@@ -63,9 +63,7 @@ public final class ReplicaControl {
                 () -> {
                     participation.barFromMastership();
                     AttachedReplica attached = participation.attached();
-                    if (attached != null
-                            && attached.strategy().isSelfElected()
-                            && !attached.decisions().isQuorum(healthy)) {
+                    if (attached != null && attached.isNeededForQuorum(healthy)) {
                         attached.decisions().handOverSelfElected(successor);
                     } else if (attached != null || participation.isStopped()) {
                         participation.stop(whenStopped);

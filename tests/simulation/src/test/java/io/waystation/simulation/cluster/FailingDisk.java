@@ -3,6 +3,8 @@ package io.waystation.simulation.cluster;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.LogMeta;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.store.GroupStore;
@@ -14,7 +16,10 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 
 /**
  * The stores of a node whose disk takes no more from some step on: what is kept beside the log, or
@@ -26,8 +31,22 @@ final class FailingDisk implements GroupStoreProvider {
     private final GroupStoreProvider real;
     private final AtomicInteger stepsLeft = new AtomicInteger(NEVER);
 
+    private final AtomicReference<@Nullable UnaryOperator<LogFrame>> corruption =
+            new AtomicReference<>();
+
     FailingDisk(GroupStoreProvider real) {
         this.real = real;
+    }
+
+    /** Stores something else in place of the next record, and reports success. */
+    void corruptNextRecord(UnaryOperator<LogFrame> change) {
+        corruption.set(change);
+    }
+
+    private LogFrame stored(LogFrame frame) {
+        UnaryOperator<LogFrame> change =
+                frame.kind() == FrameKind.RECORD ? corruption.getAndSet(null) : null;
+        return change == null ? frame : change.apply(frame);
     }
 
     /** So many steps are done before the one that is not. */
@@ -56,6 +75,11 @@ final class FailingDisk implements GroupStoreProvider {
                 && stepsLeft.getAndUpdate(left -> left == NEVER || left == 0 ? left : left - 1)
                         == 0) {
             throw new WaystationException(Category.FATAL, "The disk has failed at " + method);
+        }
+        if (method.getName().equals("append")
+                && arguments != null
+                && arguments[0] instanceof List<?> frames) {
+            arguments[0] = frames.stream().map(frame -> stored((LogFrame) frame)).toList();
         }
         try {
             Object result = method.invoke(whole, arguments);

@@ -2,6 +2,9 @@ package io.waystation.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.replica.verify.ReplicaVerifier;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -23,6 +26,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Asks one broker, whatever it is, and tries nothing again. */
 final class RawClient implements AutoCloseable {
@@ -145,13 +149,25 @@ final class RawClient implements AutoCloseable {
 
     /** What the replica's state amounts to; empty while it changes. */
     String stateDigest() throws Exception {
+        return runtime().getOrDefault("waystation.stateDigest", "");
+    }
+
+    /** The nodes that this replica's alarms report as diverged. */
+    Set<NodeId> diverged() throws Exception {
+        return ReplicaAlarm.listIn(runtime()).stream()
+                .filter(alarm -> alarm.kind().equals(ReplicaVerifier.ALARM))
+                .map(alarm -> new NodeId(alarm.subject()))
+                .collect(Collectors.toSet());
+    }
+
+    private Map<String, String> runtime() throws Exception {
         RemotingCommand answer =
                 call(
                         RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO)
                                 .add("stateDigest", true));
         Map<String, String> facts = TextTable.decode(answer.bodyBytes());
         answer.release();
-        return facts.getOrDefault("waystation.stateDigest", "");
+        return facts;
     }
 
     private static RemotingCommand pullRequest(String topic, long offset) {

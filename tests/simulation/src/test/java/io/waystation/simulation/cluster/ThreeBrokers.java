@@ -199,6 +199,10 @@ final class ThreeBrokers implements AutoCloseable {
         disks.values().forEach(disk -> disk.failAfter(steps));
     }
 
+    FailingDisk disk(NodeId node) {
+        return Objects.requireNonNull(disks.get(node));
+    }
+
     /** Waits until the master says that those are members which are to be. */
     void awaitMembers() {
         await("other members", () -> controller.members().equals(Set.copyOf(members)));

@@ -1,0 +1,60 @@
+package io.waystation.broker.replica;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces a replica's store with a copy of the master's. Thread-safe; repeating a request is
+ * harmless.
+ */
+public final class Rebuilds {
+    private static final Logger LOG = LoggerFactory.getLogger(Rebuilds.class);
+
+    private final GroupEngine engine;
+    private final StoreCopies copies;
+    private volatile @Nullable Runnable whenRebuilt;
+
+    public Rebuilds(GroupEngine engine, StoreCopies copies) {
+        this.engine = engine;
+        this.copies = copies;
+    }
+
+    /** Sets the callback that reopens the group on the copy. Without one, nothing is rebuilt. */
+    public void whenRebuilt(Runnable callback) {
+        whenRebuilt = callback;
+    }
+
+    /**
+     * Rebuilds a replica that cannot follow the log, unless it can by the time the copy is
+     * complete.
+     */
+    public void rebuildLagging(NodeId master) {
+        Runnable reopen = whenRebuilt;
+        if (reopen != null) {
+            copies.fetch(master, () -> engine.retire(() -> accept(reopen), copies::discard));
+        }
+    }
+
+    /** Rebuilds a replica that has stopped and has quarantined what only it holds. */
+    public void rebuildStopped(NodeId master) {
+        Runnable reopen = whenRebuilt;
+        if (reopen != null) {
+            copies.fetch(master, () -> accept(reopen));
+        }
+    }
+
+    private void accept(Runnable reopen) {
+        try {
+            copies.accept();
+        } catch (WaystationException e) {
+            LOG.error("Group {}: {}", engine.setup().group(), e.getMessage());
+        }
+        // After a failure the old store is reopened and requests another copy.
+        reopen.run();
+    }
+}

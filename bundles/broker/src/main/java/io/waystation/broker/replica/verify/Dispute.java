@@ -1,0 +1,79 @@
+package io.waystation.broker.replica.verify;
+
+import io.waystation.broker.replica.verify.DigestMessage.Response;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Collects the peers' versions of one frame and decides whether the local one is wrong. Not
+ * thread-safe.
+ */
+final class Dispute {
+    private final FrameDigest own;
+    private final Map<NodeId, Vote> votes = new HashMap<>();
+
+    private record Vote(FrameDigest digest, long appliedPosition, boolean isMaster) {}
+
+    Dispute(FrameDigest own) {
+        this.own = own;
+    }
+
+    long index() {
+        return own.index();
+    }
+
+    /** Replaces a peer's vote. A peer that is diverged or lacks the frame has none. */
+    void count(NodeId peer, Response response) {
+        votes.remove(peer);
+        for (FrameDigest digest : response.digests()) {
+            if (!response.isDiverged() && digest.index() == own.index()) {
+                votes.put(
+                        peer,
+                        new Vote(digest, response.appliedPosition(), response.isFromMaster()));
+            }
+        }
+    }
+
+    boolean isContradicted() {
+        return opponents().findAny().isPresent();
+    }
+
+    /**
+     * A log that dropped records loses even against a minority or a slave. Otherwise the majority
+     * wins, and the master breaks a tie.
+     */
+    boolean isLost(long appliedPosition) {
+        return opponents()
+                .anyMatch(
+                        vote ->
+                                isDroppedRecord(vote)
+                                        ? vote.appliedPosition > appliedPosition
+                                        : outvotes(vote));
+    }
+
+    /**
+     * A log that missed an offset gap stores all later records as no-ops. The first generation has
+     * no gaps; its terms recur in unrelated logs, which must not win by being longer.
+     */
+    private boolean isDroppedRecord(Vote vote) {
+        return own.hasRecord() != vote.digest.hasRecord()
+                && own.term().compareTo(Term.of(0, 1, 0)) >= 0;
+    }
+
+    private boolean outvotes(Vote vote) {
+        long margin = holders(vote.digest) - holders(own) - 1;
+        return margin > 0 || (margin == 0 && vote.isMaster);
+    }
+
+    private long holders(FrameDigest digest) {
+        return votes.values().stream().filter(vote -> vote.digest.equals(digest)).count();
+    }
+
+    private Stream<Vote> opponents() {
+        return votes.values().stream().filter(vote -> own.contradicts(vote.digest));
+    }
+}

@@ -1,0 +1,82 @@
+package io.waystation.broker.replica.verify;
+
+import io.waystation.broker.replica.verify.DigestMessage.Request;
+import io.waystation.broker.replica.verify.DigestMessage.Response;
+import io.waystation.broker.replica.verify.DigestMessage.State;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.store.GroupStore;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/** Compares newly applied frames with each peer's and settles differences. Not thread-safe. */
+final class DivergenceDetector {
+    /** Gives every peer at least one full round to vote. */
+    private static final int DISPUTE_ROUNDS = 2;
+
+    private final GroupStore store;
+    private final Map<NodeId, Long> comparedIndexes = new HashMap<>();
+    private @Nullable Dispute dispute;
+    private int disputeRounds;
+
+    DivergenceDetector(GroupStore store) {
+        this.store = store;
+    }
+
+    Request request(long id, NodeId peer) {
+        if (dispute == null) {
+            return new Request(
+                    id,
+                    State.CONSISTENT,
+                    comparedIndexes.getOrDefault(peer, 0L),
+                    store.appliedIndex());
+        }
+        State state = dispute.isContradicted() ? State.DISPUTED : State.CONSISTENT;
+        return new Request(id, state, dispute.index() - 1, dispute.index());
+    }
+
+    void accept(NodeId peer, Response response) {
+        if (dispute == null && !response.isDiverged()) {
+            compare(peer, response.digests());
+        }
+        if (dispute != null) {
+            dispute.count(peer, response);
+        }
+    }
+
+    private void compare(NodeId peer, List<FrameDigest> digests) {
+        for (FrameDigest theirs : digests.reversed()) {
+            FrameDigest own = FrameDigest.read(store.log(), theirs.index());
+            if (own != null && own.contradicts(theirs)) {
+                dispute(own.index());
+                return;
+            }
+            comparedIndexes.put(peer, theirs.index());
+        }
+    }
+
+    /** Compares one frame with all peers, unless another is being disputed. */
+    void dispute(long index) {
+        if (dispute == null && index <= store.appliedIndex()) {
+            FrameDigest own = FrameDigest.read(store.log(), index);
+            dispute = own == null ? null : new Dispute(own);
+            disputeRounds = 0;
+        }
+    }
+
+    /** Returns the index of a frame that has been found wrong in the local log. */
+    OptionalLong endRound() {
+        Dispute ended = dispute;
+        if (ended == null || ++disputeRounds < DISPUTE_ROUNDS) {
+            return OptionalLong.empty();
+        }
+        dispute = null;
+        return ended.isLost(store.status().appliedPosition())
+                ? OptionalLong.of(ended.index())
+                : OptionalLong.empty();
+    }
+}

@@ -1,0 +1,133 @@
+package io.waystation.broker.replica.verify;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.replica.Rebuilds;
+import io.waystation.broker.replica.verify.DigestMessage.Request;
+import io.waystation.broker.replica.verify.DigestMessage.Response;
+import io.waystation.broker.replica.verify.DigestMessage.State;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.replication.Quarantine;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Takes a diverged replica out of its group, quarantines its log from the first wrong frame on, and
+ * has it rebuilt from the master. For the verifier's executor.
+ */
+final class DivergenceRepair {
+    /** After so many rounds, a diverged peer that had decided to stop is out of the in-sync set. */
+    private static final int SETTLING_ROUNDS = 3;
+
+    private final NodeId self;
+    private final GroupEngine engine;
+    private final MessageLog log;
+    private final Quarantine quarantine;
+    private final Rebuilds rebuilds;
+    private final Map<NodeId, Response> responses = new TreeMap<>();
+    private long firstWrongIndex;
+
+    /** The next frame to compare in the backward search for the first wrong one; 0 when done. */
+    private long searchIndex;
+
+    private int rounds;
+    private boolean isQuarantined;
+    private volatile boolean isStopped;
+
+    DivergenceRepair(
+            GroupEngine engine,
+            MessageLog log,
+            long wrongIndex,
+            Quarantine quarantine,
+            Rebuilds rebuilds) {
+        this.self = engine.setup().node();
+        this.engine = engine;
+        this.log = log;
+        this.quarantine = quarantine;
+        this.rebuilds = rebuilds;
+        firstWrongIndex = wrongIndex;
+        searchIndex = wrongIndex - 1;
+    }
+
+    Request request(long id) {
+        return new Request(id, State.DIVERGED, 0, searchIndex);
+    }
+
+    /** Returns whether the search needs another response from this peer. */
+    boolean accept(NodeId peer, Response response) {
+        responses.put(peer, response);
+        if (!response.isFromMaster() || searchIndex == 0) {
+            return false;
+        }
+        searchIndex = search(response.digests());
+        return searchIndex > 0;
+    }
+
+    private long search(List<FrameDigest> digests) {
+        for (FrameDigest theirs : digests) {
+            FrameDigest own = FrameDigest.read(log, theirs.index());
+            if (own == null || (own.hasRecord() && own.equals(theirs))) {
+                return 0;
+            }
+            firstWrongIndex = Math.min(firstWrongIndex, own.index());
+        }
+        return digests.isEmpty() ? 0 : digests.getLast().index() - 1;
+    }
+
+    /** Takes the next step that this round's responses allow. */
+    void endRound() {
+        Map<NodeId, Response> peers = new TreeMap<>(responses);
+        responses.clear();
+        rounds++;
+        NodeId master = find(peers, Response::isFromMaster);
+        if (!isStopped) {
+            engine.control()
+                    .withdraw(
+                            find(peers, peer -> !peer.isDiverged()),
+                            remaining(peers),
+                            () -> isStopped = true);
+        } else if (master != null && searchIndex == 0) {
+            if (!isQuarantined) {
+                long from = Math.max(firstWrongIndex, log.bounds().firstIndex());
+                quarantine.keep(engine.status().term(), log.behind(from - 1));
+                isQuarantined = true;
+            }
+            rebuilds.rebuildStopped(master);
+        }
+    }
+
+    /**
+     * The in-sync peers that will keep voting. Diverged replicas stop in the order of their ids.
+     */
+    private Set<NodeId> remaining(Map<NodeId, Response> peers) {
+        Set<NodeId> remaining = new TreeSet<>();
+        peers.forEach(
+                (node, response) -> {
+                    boolean stopsLater = rounds > SETTLING_ROUNDS && node.compareTo(self) > 0;
+                    boolean isInSync =
+                            peers.values().stream().anyMatch(peer -> peer.inSync().contains(node));
+                    if (isInSync
+                            && response.hasMaster()
+                            && (!response.isDiverged() || stopsLater)) {
+                        remaining.add(node);
+                    }
+                });
+        return remaining;
+    }
+
+    private static @Nullable NodeId find(
+            Map<NodeId, Response> peers, Predicate<Response> condition) {
+        return peers.entrySet().stream()
+                .filter(peer -> condition.test(peer.getValue()))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(null);
+    }
+}

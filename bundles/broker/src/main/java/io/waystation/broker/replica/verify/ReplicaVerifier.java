@@ -1,0 +1,219 @@
+package io.waystation.broker.replica.verify;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.replica.Rebuilds;
+import io.waystation.broker.replica.verify.DigestMessage.Request;
+import io.waystation.broker.replica.verify.DigestMessage.Response;
+import io.waystation.broker.replica.verify.DigestMessage.State;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.replication.Quarantine;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.NodeChannel;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Continuously compares the positions and checksums of a replica's committed records with those of
+ * its peers, under any strategy, and repairs the replica if it has diverged. Uses its own thread
+ * and channel; nothing is sent to a node that has not opened the channel. Thread-safe.
+ */
+public final class ReplicaVerifier implements AutoCloseable {
+    /** Kind of the alarm; its subject is the diverged replica's node. */
+    public static final String ALARM = "REPLICA_DIVERGED";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaVerifier.class);
+    private static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** A rebuild can be over before a console polls, so the master keeps the alarm for a while. */
+    private static final long ALARM_MS = TimeUnit.HOURS.toMillis(1);
+
+    /** Log metadata: the index of a wrong frame (int64). A rebuild removes it with the store. */
+    private static final String DIVERGED = "diverged";
+
+    private static final int TASKS_MAX = 256;
+
+    private final GroupEngine engine;
+    private final GroupStore store;
+    private final NodeTransport transport;
+    private final Quarantine quarantine;
+    private final Rebuilds rebuilds;
+    private final DivergenceDetector detector;
+    private final SerialExecutor executor;
+    private final NodeChannel channel;
+    private @Nullable DivergenceRepair repair;
+
+    /** Changes when the replica is found diverged, so that earlier responses are ignored. */
+    private long requestId;
+
+    private String lastFailure = "";
+
+    /** Messages can arrive before the constructor has the channel. */
+    private volatile boolean isOpen;
+
+    /** Starts verifying. Call before a strategy is attached; the store must outlive this. */
+    public ReplicaVerifier(
+            GroupEngine engine,
+            GroupStore store,
+            NodeTransport transport,
+            NodeEnvironment environment,
+            Quarantine quarantine,
+            Rebuilds rebuilds) {
+        this.engine = engine;
+        this.store = store;
+        this.transport = transport;
+        this.quarantine = quarantine;
+        this.rebuilds = rebuilds;
+        detector = new DivergenceDetector(store);
+        requestId = environment.random().nextLong();
+        byte[] wrongIndex = store.log().meta().get(DIVERGED);
+        if (wrongIndex != null) {
+            beginRepair(ByteBuffer.wrap(wrongIndex).getLong());
+        }
+        GroupName group = engine.setup().group();
+        executor = environment.executor("group-" + group + "-verifier", TASKS_MAX);
+        channel = transport.open("verify/" + group, new Listener());
+        isOpen = true;
+        executor.schedule(ROUND_NS, this::tick);
+    }
+
+    @Override
+    public void close() {
+        channel.close();
+        executor.close();
+    }
+
+    private void tick() {
+        executor.schedule(ROUND_NS, this::tick);
+        attempt(this::endRound);
+        for (NodeId peer : transport.nodes()) {
+            if (!peer.equals(transport.self()) && channel.isConnected(peer)) {
+                sendRequest(peer);
+            }
+        }
+    }
+
+    private void endRound() {
+        if (repair != null) {
+            repair.endRound();
+            return;
+        }
+        detector.endRound()
+                .ifPresent(
+                        index -> {
+                            beginRepair(index);
+                            store.log()
+                                    .meta()
+                                    .put(
+                                            DIVERGED,
+                                            ByteBuffer.allocate(Long.BYTES).putLong(index).array());
+                        });
+    }
+
+    private void beginRepair(long wrongIndex) {
+        requestId++;
+        repair = new DivergenceRepair(engine, store.log(), wrongIndex, quarantine, rebuilds);
+        repair.endRound();
+        engine.alarms().raise(alarm(transport.self()));
+    }
+
+    private static ReplicaAlarm alarm(NodeId diverged) {
+        return new ReplicaAlarm(
+                ALARM,
+                diverged.value(),
+                0,
+                "The log on node "
+                        + diverged
+                        + " differed from the group's committed log. The replica cannot be master"
+                        + " until it has been rebuilt. That is automatic, but under raft it needs a"
+                        + " quorum of other replicas. Afterwards, check the quarantine on that"
+                        + " node.");
+    }
+
+    private void sendRequest(NodeId peer) {
+        Request request =
+                repair == null ? detector.request(requestId, peer) : repair.request(requestId);
+        channel.send(peer, request.encode());
+    }
+
+    private void receive(NodeId peer, DigestMessage message) {
+        switch (message) {
+            case Request request -> respond(peer, request);
+            case Response response when response.id() == requestId -> accept(peer, response);
+            case Response stale -> {}
+        }
+    }
+
+    private void accept(NodeId peer, Response response) {
+        if (repair == null) {
+            detector.accept(peer, response);
+        } else if (repair.accept(peer, response)) {
+            sendRequest(peer);
+        }
+    }
+
+    private void respond(NodeId peer, Request request) {
+        GroupStatus status = engine.status();
+        boolean isMaster = repair == null && status.role() == GroupStatus.Role.MASTER;
+        if (request.state() == State.DISPUTED) {
+            detector.dispute(request.throughIndex());
+        } else if (request.state() == State.DIVERGED && isMaster) {
+            engine.alarms().raise(alarm(peer), ALARM_MS);
+        }
+        long throughIndex = Math.min(request.throughIndex(), store.appliedIndex());
+
+        Response response =
+                new Response(
+                        request.id(),
+                        repair != null,
+                        status.master() != null,
+                        status.committedPosition(),
+                        isMaster ? status.inSync() : Set.of(),
+                        FrameDigest.window(store.log(), request.afterIndex(), throughIndex));
+        channel.send(peer, response.encode());
+    }
+
+    /** The next round retries whatever fails; a repeated failure is logged once. */
+    private void attempt(Runnable step) {
+        try {
+            step.run();
+        } catch (WaystationException e) {
+            if (!lastFailure.equals(e.toString())) {
+                lastFailure = e.toString();
+                LOG.warn(
+                        "Group {}: replica verification failed and will be retried: {}",
+                        engine.setup().group(),
+                        e.getMessage());
+            }
+        }
+    }
+
+    private final class Listener implements ChannelListener {
+        @Override
+        public void received(NodeId from, ByteBuffer message) {
+            if (isOpen) {
+                byte[] bytes = new byte[message.remaining()];
+                message.duplicate().get(bytes);
+                executor.execute(() -> attempt(() -> receive(from, DigestMessage.decode(bytes))));
+            }
+        }
+
+        @Override
+        public void disconnected(NodeId peer) {
+            // The next round repeats the request.
+        }
+    }
+}
