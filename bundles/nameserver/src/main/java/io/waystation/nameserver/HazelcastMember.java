@@ -15,6 +15,8 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.nio.MemberSocketInterceptor;
 
+import io.netty.util.NetUtil;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,6 +51,9 @@ final class HazelcastMember {
                     Map.entry("hazelcast.shutdownhook.enabled", "false"),
                     Map.entry("hazelcast.logging.type", "slf4j"),
                     Map.entry("hazelcast.socket.bind.any", "false"),
+                    // Outgoing connections would bind the advertised address, which may not be
+                    // local.
+                    Map.entry("hazelcast.socket.client.bind", "false"),
                     Map.entry("hazelcast.heartbeat.interval.seconds", "1"),
                     Map.entry("hazelcast.max.no.heartbeat.seconds", "" + SILENCE_MAX_S),
                     Map.entry("hazelcast.merge.first.run.delay.seconds", "2"),
@@ -91,6 +96,8 @@ final class HazelcastMember {
         Config config = new Config();
         config.setClusterName("waystation-" + options.cluster());
         PROPERTIES.forEach(config::setProperty);
+        // Unlike the list of interfaces, this accepts host names and the wildcard address.
+        config.setProperty("hazelcast.local.localAddress", options.bindHost());
         config.getJetConfig().setEnabled(false);
         config.getMetricsConfig().setEnabled(false);
         config.getIntegrityCheckerConfig().setEnabled(false);
@@ -103,8 +110,7 @@ final class HazelcastMember {
 
     private static void network(NetworkConfig network, MemberOptions options) {
         network.setPort(options.port()).setPortAutoIncrement(false);
-        network.setPublicAddress(options.host() + ":" + options.port());
-        network.getInterfaces().setEnabled(true).addInterface(options.host());
+        network.setPublicAddress(NetUtil.toSocketAddressString(options.host(), options.port()));
         JoinConfig join = network.getJoin();
         join.getAutoDetectionConfig().setEnabled(false);
         join.getMulticastConfig().setEnabled(false);

@@ -8,10 +8,17 @@ import java.util.List;
  * How this node's name server meets the others.
  *
  * @param cluster its name; only members of one cluster meet
- * @param host address on which the port is opened
+ * @param bindHost name or address on which the port is opened
+ * @param host name or address by which the others reach it; it need not be on any interface
  * @param port 0 = choose one
  * @param members {@code host:port} of all of them, this one included
  * @param secret that all members share; empty = none, which is for loopback alone
  */
 record MemberOptions(
-        NodeId node, String cluster, String host, int port, List<String> members, String secret) {}
+        NodeId node,
+        String cluster,
+        String bindHost,
+        String host,
+        int port,
+        List<String> members,
+        String secret) {}

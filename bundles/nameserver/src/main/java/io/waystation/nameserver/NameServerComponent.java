@@ -95,8 +95,14 @@ public final class NameServerComponent {
 
     private static MemberOptions others(Settings settings) {
         InetAddress bind = new InetSocketAddress(settings.bind_address(), 0).getAddress();
-        boolean isEverywhere = bind != null && bind.isAnyLocalAddress();
-        String host = isEverywhere ? settings.advertised_address() : settings.bind_address();
+        // Members that are listed by their bind addresses meet there, not where clients connect.
+        boolean isListedAsBound =
+                members(settings)
+                        .contains(settings.bind_address() + ":" + settings.hazelcast_port());
+        String host =
+                isListedAsBound || settings.advertised_address().isEmpty()
+                        ? settings.bind_address()
+                        : settings.advertised_address();
         if (settings.cluster_secret().isEmpty() && (bind == null || !bind.isLoopbackAddress())) {
             throw new WaystationException(
                     Category.ERROR,
@@ -108,6 +114,7 @@ public final class NameServerComponent {
         return new MemberOptions(
                 new NodeId(settings.node_id()),
                 settings.cluster_name(),
+                settings.bind_address(),
                 host,
                 settings.hazelcast_port(),
                 members(settings),

@@ -61,7 +61,8 @@ class RouteExchangeTest {
             exchange =
                     new RouteExchange(
                             table,
-                            new MemberOptions(node, "test", "127.0.0.1", port, members, secret),
+                            new MemberOptions(
+                                    node, "test", "127.0.0.1", "127.0.0.1", port, members, secret),
                             new BrokerWatch(table, client, System::nanoTime));
         }
 
