@@ -15,7 +15,7 @@
       <totalSizeCap>1GB</totalSizeCap>
     </rollingPolicy>
     <encoder>
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{36} - %msg%n</pattern>
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{36} - %msg%n%ex</pattern>
     </encoder>
   </appender>
 
@@ -26,7 +26,7 @@
       <level>WARN</level>
     </filter>
     <encoder>
-      <pattern>%d{HH:mm:ss.SSS} %-5level %logger{36} - %msg%n</pattern>
+      <pattern>%d{HH:mm:ss.SSS} %-5level %logger{36} - %msg%n%ex</pattern>
     </encoder>
   </appender>
 
@@ -40,6 +40,13 @@
   <logger name="com.alipay.sofa.jraft.core.Replicator" level="OFF"/>
   <logger name="com.alipay.sofa.jraft.core.ReplicatorGroupImpl" level="OFF"/>
   <logger name="com.alipay.sofa.jraft.rpc.impl.AbstractClientService" level="OFF"/>
+
+  <!-- Banners, and notices about features that Waystation does not use. -->
+  <logger name="com.hazelcast" level="WARN"/>
+  <logger name="com.hazelcast.osgi" level="ERROR"/>
+  <logger name="com.hazelcast.cp.CPSubsystem" level="ERROR"/>
+  <logger name="com.vaadin" level="WARN"/>
+  <logger name="org.apache.felix.scr" level="WARN"/>
 
   <root level="INFO">
     <appender-ref ref="file"/>

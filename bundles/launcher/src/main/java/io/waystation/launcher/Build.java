@@ -3,6 +3,8 @@ package io.waystation.launcher;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Properties;
 
 /**
@@ -21,6 +23,12 @@ record Build(String version, String slf4jVersion) {
                         "build.properties is missing in the launcher's jar");
             }
             properties.load(in);
+            // A package has a more precise version than the Maven build that it was made from.
+            String installation = System.getProperty(Installation.PROPERTY);
+            if (installation != null && Files.exists(Path.of(installation, "VERSION"))) {
+                properties.setProperty(
+                        "version", Files.readString(Path.of(installation, "VERSION")).strip());
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -2,6 +2,9 @@ package io.waystation.launcher;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
+import io.waystation.launcher.host.FileErrors;
+import io.waystation.launcher.text.ControlCharacters;
+import io.waystation.launcher.text.Terminal;
 import io.waystation.wire.Credentials;
 
 import org.jspecify.annotations.Nullable;
@@ -80,13 +83,35 @@ abstract class ClusterCommand implements Callable<Integer> {
 
     private Optional<Credentials> credentials() throws IOException {
         if (keys != null) {
-            return Optional.of(Credentials.read(keys));
+            return Optional.of(readKeys(keys));
         }
         if (nameServer != null) {
             return Optional.empty();
         }
         Path own = home().clientKeys();
         return Files.isReadable(own) ? Optional.of(Credentials.read(own)) : Optional.empty();
+    }
+
+    private Credentials readKeys(Path file) {
+        try {
+            Credentials read = Credentials.read(file);
+            if (read.secretKey().matches("(['\"]).*\\1")) {
+                warn(file + ": the quotes count as part of secretKey; quote both keys or neither");
+            }
+            return read;
+        } catch (IOException e) {
+            throw new StartException("Cannot read --keys: " + FileErrors.describe(e), e);
+        }
+    }
+
+    final void warn(String warning) {
+        PrintWriter err = spec().commandLine().getErr();
+        err.println("waystation: warning: " + ControlCharacters.escape(warning));
+        err.flush();
+    }
+
+    final boolean isPiped() {
+        return ((Main) spec().root().userObject()).isPiped();
     }
 
     private Home home() {
@@ -122,7 +147,7 @@ abstract class ClusterCommand implements Callable<Integer> {
     }
 
     final PrintWriter out() {
-        return spec().commandLine().getOut();
+        return Terminal.guard(spec().commandLine().getOut());
     }
 
     final void print(Table table) {

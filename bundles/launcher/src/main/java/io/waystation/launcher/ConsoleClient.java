@@ -55,7 +55,7 @@ final class ConsoleClient implements AutoCloseable {
      * @param limit for each request
      */
     static ConsoleClient local(Home home, Duration limit) throws IOException {
-        if (!NodeLock.isTaken(home)) {
+        if (!NodeLock.isTaken(home.requireAccess())) {
             throw new StartException(
                     "No node runs on " + home.root() + ": --console says where there is one");
         }

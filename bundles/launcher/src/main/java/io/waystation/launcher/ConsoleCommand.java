@@ -3,6 +3,8 @@ package io.waystation.launcher;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
+import io.waystation.launcher.text.Terminal;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Model.CommandSpec;
@@ -136,7 +138,7 @@ abstract class ConsoleCommand implements Callable<Integer> {
     }
 
     final PrintWriter out() {
-        return spec().commandLine().getOut();
+        return Terminal.guard(spec().commandLine().getOut());
     }
 
     /** For what is told on the way. */

@@ -1,6 +1,8 @@
 package io.waystation.launcher;
 
 import io.waystation.launcher.osgi.ClassLockCleaner;
+import io.waystation.launcher.host.FileErrors;
+import io.waystation.launcher.host.NativeLibraries;
 
 import org.apache.felix.framework.FrameworkFactory;
 import org.osgi.framework.Bundle;
@@ -56,8 +58,11 @@ final class Container {
      */
     static Container boot(Installation installation, Home home, Build build) {
         deleteTree(home.container());
-        // A node that is killed leaves LMDB's library there instead of in the machine's /tmp.
-        System.setProperty("lmdbjava.extract.dir", home.container().toString());
+        try {
+            NativeLibraries.chooseDirectory(home.container());
+        } catch (IOException e) {
+            throw new StartException(FileErrors.describe(e), e);
+        }
         Container container =
                 new Container(
                         new FrameworkFactory()

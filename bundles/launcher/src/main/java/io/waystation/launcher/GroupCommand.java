@@ -2,13 +2,14 @@ package io.waystation.launcher;
 
 import io.waystation.client.Admin;
 import io.waystation.client.Waystation;
+import io.waystation.launcher.text.Timestamps;
 import io.waystation.wire.body.SubscriptionGroupConfig;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import java.time.Instant;
+import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
 
@@ -107,14 +108,25 @@ final class GroupCommand extends CommandGroup {
                 names = "--to",
                 required = true,
                 paramLabel = "earliest|latest|TIME",
-                description = "Where: TIME like 2026-01-31T13:00:00Z.")
+                description =
+                        "TIME is 2026-01-31T13:00:00Z, or '2026-01-31 13:00:00' in this machine's"
+                                + " time zone.")
         private String to = "";
 
         @Override
         void run(Waystation client) {
+            long timeMs = timeMs();
+            // Not an error: offsets may be set before a group's first consumer starts.
+            if (!client.admin().groups().containsKey(group)) {
+                warn(
+                        "group "
+                                + group
+                                + " does not exist yet; check the name with 'waystation group"
+                                + " list'");
+            }
             Table table = new Table("queue", "offset");
             client.admin()
-                    .resetOffsets(group, topic, timeMs())
+                    .resetOffsets(group, topic, timeMs)
                     .forEach(
                             (queue, offset) ->
                                     table.row(queue.brokerName() + "/" + queue.queueId(), offset));
@@ -127,7 +139,7 @@ final class GroupCommand extends CommandGroup {
                 case "latest" -> -1;
                 default -> {
                     try {
-                        yield Instant.parse(to).toEpochMilli();
+                        yield Timestamps.parse(to, ZoneId.systemDefault()).toEpochMilli();
                     } catch (DateTimeParseException e) {
                         throw new IllegalArgumentException(
                                 "--to is earliest, latest or a time like 2026-01-31T13:00:00Z, not"

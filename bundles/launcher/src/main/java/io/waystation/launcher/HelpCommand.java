@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -34,5 +35,15 @@ final class HelpCommand implements Callable<Integer> {
         }
         chosen.usage(System.out);
         return ExitCode.STOPPED;
+    }
+
+    /** Joins description lines that end mid-sentence: the first line is a command's summary. */
+    static void joinSentences(CommandLine command) {
+        UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+        usage.description(
+                String.join("\n", usage.description())
+                        .replaceAll("(?<=[^.\n])\n(?=\\S)", " ")
+                        .split("\n"));
+        command.getSubcommands().values().forEach(HelpCommand::joinSentences);
     }
 }

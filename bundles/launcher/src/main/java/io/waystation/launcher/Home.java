@@ -1,6 +1,9 @@
 package io.waystation.launcher;
 
+import io.waystation.launcher.host.FileErrors;
+
 import java.io.IOException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -66,6 +69,9 @@ record Home(Path root) {
                     data(),
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rwx------")));
+            for (Path written : List.of(data(), log())) {
+                written.getFileSystem().provider().checkAccess(written, AccessMode.WRITE);
+            }
             if (Files.isSameFile(root, installation.root())) {
                 return;
             }
@@ -78,7 +84,21 @@ record Home(Path root) {
                 }
             }
         } catch (IOException e) {
-            throw new StartException("Cannot make the home " + root + ": " + e, e);
+            throw new StartException(
+                    "Cannot use the home " + root + ": " + FileErrors.describe(e), e);
         }
+    }
+
+    /** Returns this home, or fails if the caller may not see whether its node is running. */
+    Home requireAccess() {
+        for (Path directory : List.of(root, data())) {
+            if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {
+                throw new StartException(
+                        directory
+                                + ": permission denied; run the command with sudo or as the node's"
+                                + " user");
+            }
+        }
+        return this;
     }
 }

@@ -6,6 +6,8 @@ import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.util.StatusPrinter2;
 
+import io.waystation.launcher.text.LogEscaping;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +31,7 @@ final class Logging {
         }
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
+        LogEscaping.install();
         // Not a property of the context, which forgets it when it takes a change of the file.
         System.setProperty(FOLDER_PROPERTY, home.log().toString());
         JoranConfigurator configurator = new JoranConfigurator();

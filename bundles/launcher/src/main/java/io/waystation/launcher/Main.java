@@ -2,6 +2,9 @@ package io.waystation.launcher;
 
 import io.waystation.client.WaystationException;
 import io.waystation.drill.cluster.ClusterException;
+import io.waystation.launcher.host.FileErrors;
+import io.waystation.launcher.text.ControlCharacters;
+import io.waystation.launcher.text.Terminal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +17,7 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Objects;
 
@@ -41,12 +45,16 @@ import java.util.Objects;
             ClientUserCommand.class,
             BackupCommand.class,
             QuarantineCommand.class,
+            SetupCommand.class,
+            JoinCommand.class,
             SetupCodeCommand.class,
             LocalClusterCommand.class,
             DrillCommand.class,
             VersionCommand.class,
+            CompletionCommand.class,
             HelpCommand.class
         },
+        versionProvider = VersionCommand.class,
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -78,6 +86,16 @@ public final class Main implements Runnable {
     @SuppressWarnings("UnusedVariable") // read by the command line
     private boolean help;
 
+    @Option(
+            names = {"-V", "--version"},
+            versionHelp = true,
+            description = "Prints the version.")
+    @SuppressWarnings("UnusedVariable") // read by the command line
+    private boolean version;
+
+    /** False when {@link #execute(PrintWriter, PrintWriter, String...)} redirects the output. */
+    private boolean usesStandardOutput;
+
     @Spec private @Nullable CommandSpec spec;
 
     public static void main(String[] args) {
@@ -85,7 +103,9 @@ public final class Main implements Runnable {
     }
 
     private static int execute(String... args) {
-        return line().execute(args);
+        Main main = new Main();
+        main.usesStandardOutput = true;
+        return line(main).execute(args);
     }
 
     /**
@@ -93,11 +113,13 @@ public final class Main implements Runnable {
      * system property {@code waystation.install}: the installed tree.
      */
     public static int execute(PrintWriter out, PrintWriter err, String... args) {
-        return line().setOut(out).setErr(err).execute(args);
+        return line(new Main()).setOut(out).setErr(err).execute(args);
     }
 
-    private static CommandLine line() {
-        return new CommandLine(new Main())
+    private static CommandLine line(Main main) {
+        CommandLine line = new CommandLine(main);
+        HelpCommand.joinSentences(line);
+        return line.setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler(Main::explain)
                 .setUsageHelpWidth(100);
     }
@@ -115,6 +137,8 @@ public final class Main implements Runnable {
             case StartException e -> say(err, e, ExitCode.FAILED);
             case WaystationException e -> say(err, e, ExitCode.FAILED);
             case ClusterException e -> say(err, e, ExitCode.FAILED);
+            case FileSystemException e ->
+                    say(err, new StartException(FileErrors.describe(e)), ExitCode.FAILED);
             default -> {
                 exception.printStackTrace(err);
                 yield ExitCode.FAILED;
@@ -125,7 +149,7 @@ public final class Main implements Runnable {
     private static int say(PrintWriter err, Exception exception, int exitCode) {
         Objects.requireNonNullElse(exception.getMessage(), exception.toString())
                 .lines()
-                .forEach(text -> err.println("waystation: " + text));
+                .forEach(text -> err.println("waystation: " + ControlCharacters.escape(text)));
         return exitCode;
     }
 
@@ -148,5 +172,10 @@ public final class Main implements Runnable {
                             : Path.of(variable);
         }
         return new Home(chosen.toAbsolutePath().normalize());
+    }
+
+    /** Returns whether the output goes to a pipe or file, which gets message bodies unchanged. */
+    boolean isPiped() {
+        return usesStandardOutput && !Terminal.isAttached();
     }
 }

@@ -5,6 +5,7 @@ import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.client.Waystation;
+import io.waystation.launcher.text.Terminal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,9 @@ final class MessageCommand extends CommandGroup {
                 out().println(MessageText.json(message));
             } else {
                 MessageText.facts(message)
-                        .forEach((name, value) -> out().printf("%-10s%s%n", name, value));
+                        .forEach(
+                                (name, value) ->
+                                        out().printf("%-10s%s%n", name, Terminal.oneLine(value)));
             }
             out().flush();
         }

@@ -1,5 +1,8 @@
 package io.waystation.launcher;
 
+import io.waystation.launcher.host.ConsoleUrlFile;
+import io.waystation.launcher.host.NativeLibraries;
+
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -126,7 +129,9 @@ final class Node {
             }
         } catch (StartException e) {
             waitIfStopping();
-            LOG.error("{}", e.getMessage(), e);
+            String.valueOf(e.getMessage()).lines().forEach(line -> LOG.error("{}", line));
+            // At this level the stack trace goes to the log file but not to the terminal.
+            LOG.info("Failed to start", e);
             exitCode = ExitCode.FAILED;
             if (SettingsEditor.takeBack(home, String.valueOf(e.getMessage()))) {
                 LOG.warn("Starts again with the settings that it had before");
@@ -184,6 +189,7 @@ final class Node {
         state = state.with(NodeState.Phase.READY, roles);
         tell(state);
         SettingsEditor.confirm(home);
+        ConsoleUrlFile.publish(endpoints.getOrDefault(Role.CONSOLE, ""));
         notes.forEach(this::say);
         say(ReadyLine.of(state.node(), endpoints));
     }
@@ -262,6 +268,7 @@ final class Node {
                 exitCode = ExitCode.FAILED;
             }
             NodeState.delete(home);
+            NativeLibraries.cleanUp();
             LOG.info("Stopped");
         } catch (IOException | StartException e) {
             LOG.error("The stop went wrong", e);

@@ -13,6 +13,7 @@ import java.util.Map;
         description = "Nodes of the cluster: which there are, and which of them are masters.",
         subcommands = {
             NodeCommand.List.class,
+            NodeCommand.Invite.class,
             NodeCommand.HandOver.class,
             NodeCommand.Balance.class,
             NodeCommand.Drain.class,
@@ -128,6 +129,21 @@ final class NodeCommand extends CommandGroup {
                     client.post("/nodes/" + ConsoleClient.encoded(node) + "/undrain", Map.of()),
                     "id",
                     "drained");
+        }
+    }
+
+    @Command(
+            name = "invite",
+            description = {
+                "Prints an invitation with which another node joins this cluster.",
+                "It contains the cluster secret."
+            })
+    static final class Invite extends ConsoleCommand {
+        @Override
+        void run(ConsoleClient client) {
+            JsonNode response = client.post("/invitations", Map.of());
+            out().println(isJson() ? response : response.path("invitation").asText());
+            out().flush();
         }
     }
 }

@@ -7,6 +7,7 @@ import io.waystation.client.Puller;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.client.StartFrom;
 import io.waystation.client.Waystation;
+import io.waystation.launcher.text.Terminal;
 import io.waystation.wire.body.MessageQueue;
 
 import org.jspecify.annotations.Nullable;
@@ -153,8 +154,11 @@ final class ReceiveCommand extends ClusterCommand {
         printed++;
         if (json()) {
             out().println(MessageText.json(message));
+        } else if (isPiped()) {
+            System.out.writeBytes(message.body());
+            System.out.println();
         } else {
-            out().println(message.text());
+            out().println(Terminal.oneLine(message.text()));
         }
         out().flush();
     }

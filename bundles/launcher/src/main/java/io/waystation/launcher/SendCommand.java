@@ -89,7 +89,7 @@ final class SendCommand extends ClusterCommand {
         try (Producer producer = client.producer(options)) {
             String text = body;
             if (text != null) {
-                add(table, producer.send(message(text)));
+                add(table, producer.send(message(argumentBytes(text))));
             } else {
                 sendLines(producer, table);
             }
@@ -98,11 +98,12 @@ final class SendCommand extends ClusterCommand {
     }
 
     private void sendLines(Producer producer, Table table) throws IOException {
+        // Latin-1 maps each byte to one character and back, whatever the real encoding is.
         BufferedReader in =
-                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1));
         Queue<CompletableFuture<SendReceipt>> unanswered = new ArrayDeque<>();
         for (String line = in.readLine(); line != null; line = in.readLine()) {
-            unanswered.add(producer.sendAsync(message(line)));
+            unanswered.add(producer.sendAsync(message(line.getBytes(StandardCharsets.ISO_8859_1))));
             if (unanswered.size() > UNANSWERED_MAX) {
                 add(table, answer(unanswered.remove()));
             }
@@ -120,8 +121,18 @@ final class SendCommand extends ClusterCommand {
         }
     }
 
-    private Message message(String text) {
-        Message message = Message.of(topic, text);
+    /** The JVM has already replaced the bytes of an argument that it could not decode. */
+    private static byte[] argumentBytes(String text) {
+        if (text.indexOf('\uFFFD') >= 0) {
+            throw new IllegalArgumentException(
+                    "BODY is not text in this locale's encoding; pass it on standard input to send"
+                            + " its bytes");
+        }
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private Message message(byte[] bytes) {
+        Message message = Message.of(topic, bytes);
         for (String key : keys) {
             message = message.withKey(key);
         }

@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -49,7 +50,7 @@ record Settings(Map<String, Object> values, Map<String, String> sources) {
                         written.put(
                                 key,
                                 new SettingsFile.Entry(
-                                        key, value.strip(), "-D " + key + "=" + value)));
+                                        key, value.strip(), optionSource(key, value))));
         Settings settings = check(written, problems);
         SettingsRules.check(settings, problems);
         if (!problems.isEmpty()) {
@@ -64,41 +65,53 @@ record Settings(Map<String, Object> values, Map<String, String> sources) {
         SettingsCatalogue.ALL.forEach(
                 setting -> values.put(setting.key(), setting.type().parse(setting.defaultText())));
         for (SettingsFile.Entry entry : written.values()) {
-            SettingsCatalogue.find(entry.key())
-                    .ifPresentOrElse(
-                            setting -> {
-                                try {
-                                    values.put(entry.key(), setting.type().parse(entry.value()));
-                                    sources.put(entry.key(), entry.source());
-                                } catch (IllegalArgumentException e) {
-                                    problems.add(
-                                            entry.source()
-                                                    + ": "
-                                                    + entry.key()
-                                                    + " must be "
-                                                    + setting.type().range()
-                                                    + shown(setting, entry.value()));
-                                }
-                            },
-                            () ->
-                                    problems.add(
-                                            entry.source()
-                                                    + ": unknown setting '"
-                                                    + entry.key()
-                                                    + "'"
-                                                    + SettingsCatalogue.nearest(entry.key())
-                                                            .map(
-                                                                    key ->
-                                                                            ", did you mean "
-                                                                                    + key
-                                                                                    + "?")
-                                                            .orElse("")));
+            Setting setting = SettingsCatalogue.find(entry.key()).orElse(null);
+            if (setting == null) {
+                problems.add(entry.source() + ": " + unknown(entry.key()));
+                continue;
+            }
+            try {
+                values.put(entry.key(), SettingValues.parse(setting, entry.value()));
+                sources.put(entry.key(), entry.source());
+            } catch (IllegalArgumentException e) {
+                problems.add(
+                        entry.source()
+                                + ": "
+                                + entry.key()
+                                + " must be "
+                                + setting.type().range()
+                                + shown(setting, entry.value()));
+            }
         }
         return new Settings(Map.copyOf(values), Map.copyOf(sources));
     }
 
+    private static String unknown(String key) {
+        Optional<String> nearest = SettingsCatalogue.nearest(key);
+        // Possibly a secret that was wrapped onto a line of its own.
+        if (nearest.isEmpty() && !key.contains(".")) {
+            return "unknown setting";
+        }
+        return "unknown setting '"
+                + key
+                + "'"
+                + nearest.map(meant -> ", did you mean " + meant + "?").orElse("");
+    }
+
+    private static String optionSource(String key, String value) {
+        boolean isSecret =
+                SettingsCatalogue.nearest(key)
+                        .flatMap(SettingsCatalogue::find)
+                        .filter(setting -> setting.type() instanceof ValueType.Secret)
+                        .isPresent();
+        return "-D " + key + (isSecret ? "" : "=" + value);
+    }
+
+    /** A value that mentions a secret may be two lines that were joined by accident. */
     private static String shown(Setting setting, String value) {
-        return setting.type() instanceof ValueType.Secret ? "" : ", not '" + value + "'";
+        return setting.type() instanceof ValueType.Secret || value.contains("secret")
+                ? ""
+                : ", not '" + value + "'";
     }
 
     String text(String key) {

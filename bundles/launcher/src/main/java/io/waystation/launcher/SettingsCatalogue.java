@@ -48,7 +48,7 @@ final class SettingsCatalogue {
                 new StringBuilder(
                         """
                         # Settings of this Waystation node. A line "key = value" sets one; a line that begins with '#' is a comment.
-                        # There is no quoting and no escaping: the value is what stands after the '=', without blanks at its ends.
+                        # Sizes and times may have a unit: 10GB, 72h. Secrets and paths are literal: do not quote them.
                         # Each setting stands here at its default, as a comment: take the '#' away to change it, then restart the
                         # node. "waystation run -D key=value" overrides a line of this file for one run.
                         """);

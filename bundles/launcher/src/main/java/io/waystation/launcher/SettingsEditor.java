@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,10 @@ record SettingsEditor(Home home, Map<String, String> overrides)
 
     private Map<String, String> write(Map<String, String> changes) throws IOException {
         Path file = home.settings();
-        byte[] content = bytes(changed(Files.readAllLines(file), changes));
+        byte[] content =
+                bytes(
+                        changed(SettingsFile.rawLines(Files.readAllBytes(file)), changes),
+                        StandardCharsets.ISO_8859_1);
         DurableFiles.replace(
                 file,
                 draft -> {
@@ -88,8 +92,8 @@ record SettingsEditor(Home home, Map<String, String> overrides)
                 sibling(home, ending), content, PosixFilePermissions.asFileAttribute(permissions));
     }
 
-    private static byte[] bytes(List<String> lines) {
-        return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
+    private static byte[] bytes(List<String> lines, Charset charset) {
+        return (String.join("\n", lines) + "\n").getBytes(charset);
     }
 
     /** Others can read the file as before, but no secret that is new in it. */
@@ -110,7 +114,7 @@ record SettingsEditor(Home home, Map<String, String> overrides)
         List<String> result = new ArrayList<>();
         for (String line : lines) {
             boolean isComment = line.startsWith("#");
-            String key = (isComment ? line.substring(1) : line).split("=", 2)[0].strip();
+            String key = SettingsFile.keyOf(isComment ? line.substring(1) : line);
             if (isComment || !changes.containsKey(key)) {
                 result.add(line);
             }
@@ -122,7 +126,11 @@ record SettingsEditor(Home home, Map<String, String> overrides)
 
     private static void add(List<String> lines, String key, @Nullable String value) {
         if (value != null && !value.isEmpty()) {
-            lines.add(key + " = " + value);
+            String line = key + " = " + value.strip();
+            if (line.lines().count() > 1) {
+                throw new IllegalArgumentException(key + " must not contain a line break");
+            }
+            lines.add(SettingsFile.encode(line));
         }
     }
 
@@ -159,8 +167,11 @@ record SettingsEditor(Home home, Map<String, String> overrides)
         try {
             List<String> refused = new ArrayList<>();
             why.lines().forEach(line -> refused.add("# " + line));
-            refused.addAll(Files.readAllLines(home.settings()));
-            writeSibling(home, REFUSED, bytes(refused));
+            refused.addAll(
+                    new String(Files.readAllBytes(home.settings()), StandardCharsets.UTF_8)
+                            .lines()
+                            .toList());
+            writeSibling(home, REFUSED, bytes(refused, StandardCharsets.UTF_8));
             DurableFiles.move(before, home.settings());
             return true;
         } catch (IOException e) {

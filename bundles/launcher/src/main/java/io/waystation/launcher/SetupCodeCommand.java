@@ -19,13 +19,18 @@ import java.util.concurrent.Callable;
 final class SetupCodeCommand implements Callable<Integer> {
 
     /** Which the console makes, for the node's user alone. */
-    private static final String FILE_NAME = "setup-code";
+    static final String FILE_NAME = "setup-code";
 
     @ParentCommand private @Nullable Main main;
 
     @Override
     public Integer call() throws Exception {
-        Path file = Commands.main(main).home(Installation.find()).data().resolve(FILE_NAME);
+        Path file =
+                Commands.main(main)
+                        .home(Installation.find())
+                        .requireAccess()
+                        .data()
+                        .resolve(FILE_NAME);
         try {
             System.out.println(Files.readString(file).strip());
             return ExitCode.STOPPED;

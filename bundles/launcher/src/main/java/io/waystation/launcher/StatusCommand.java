@@ -30,7 +30,7 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Home home = Commands.main(main).home(Installation.find());
+        Home home = Commands.main(main).home(Installation.find()).requireAccess();
         boolean running = NodeLock.isTaken(home);
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("running", running);

@@ -29,7 +29,7 @@ final class StopCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Home home = Commands.main(main).home(Installation.find());
+        Home home = Commands.main(main).home(Installation.find()).requireAccess();
         if (!NodeLock.isTaken(home)) {
             System.out.println("No node runs on " + home.root());
             return ExitCode.STOPPED;

@@ -1,5 +1,7 @@
 package io.waystation.launcher;
 
+import io.waystation.launcher.text.Terminal;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +39,7 @@ final class Table {
         StringBuilder text = new StringBuilder();
         line(text, columns.stream().map(String::toUpperCase).toList());
         for (Map<String, Object> row : rows) {
-            line(text, row.values().stream().map(Object::toString).toList());
+            line(text, row.values().stream().map(Terminal::oneLine).toList());
         }
         return text.toString();
     }
@@ -54,7 +56,7 @@ final class Table {
     private int width(int column) {
         String name = columns.get(column);
         return rows.stream()
-                .mapToInt(row -> String.valueOf(row.get(name)).length())
+                .mapToInt(row -> Terminal.oneLine(row.get(name)).length())
                 .reduce(name.length(), Math::max);
     }
 

@@ -49,7 +49,7 @@ class SettingsTest {
     void tellsAllMistakesAtOnceEachWithItsLine() throws IOException {
         assertEquals(
                 List.of(
-                        file + ":1: not a setting, write key = value: nonsense",
+                        file + ":1: not a setting, write key = value",
                         file + ":4: node.id is already set in " + file + ":3",
                         file
                                 + ":2: broker.port must be a port, 0 to 65535 (0 = choose a free"
@@ -73,7 +73,7 @@ class SettingsTest {
         "node.roles, 'broker,broker'",
         "bind.address, ''",
         "bind.address, a_b",
-        "store.flush, SYNC",
+        "store.flush, always",
         "nameserver.list, hostonly",
         "nameserver.list, 'a:1,b:0'",
         "nameserver.list, 'a:1,:2'"
@@ -187,7 +187,7 @@ class SettingsTest {
 
         ConfigurationException refused =
                 assertThrows(ConfigurationException.class, () -> Settings.load(file, Map.of()));
-        assertEquals(file + ": not UTF-8 text", refused.getMessage());
+        assertEquals(file + ":1: not UTF-8 text; save the file as UTF-8", refused.getMessage());
     }
 
     private Settings load(String text, Map<String, String> overrides) throws IOException {

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -56,23 +55,7 @@ public final class Credentials {
      * @throws IllegalArgumentException when it does not have both keys
      */
     public static Credentials read(Path file) throws IOException {
-        String access = "";
-        String secret = "";
-        for (String line : Files.readAllLines(file)) {
-            int colon = line.indexOf(':');
-            String name = line.substring(0, Math.max(0, colon)).trim();
-            String value = line.substring(colon + 1).trim();
-            if (name.equals("accessKey")) {
-                access = value;
-            } else if (name.equals("secretKey")) {
-                secret = value;
-            }
-        }
-        if (access.isEmpty() || secret.isEmpty()) {
-            throw new IllegalArgumentException(
-                    file + " needs the lines 'accessKey: ...' and 'secretKey: ...'");
-        }
-        return new Credentials(access, secret);
+        return KeysFile.read(file);
     }
 
     /** What {@link #read} reads: it has the secret key. */

@@ -1,0 +1,25 @@
+package io.waystation.launcher.host;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+
+/** Describes file errors in one line, for operators. Stateless. */
+public final class FileErrors {
+    private FileErrors() {}
+
+    /** Returns the file and the cause, which the JDK often leaves to the exception's type. */
+    public static String describe(IOException error) {
+        return error.getMessage()
+                + switch (error) {
+                    case NoSuchFileException _ -> ": no such file or directory";
+                    case FileAlreadyExistsException _ -> ": a file of that name already exists";
+                    case AccessDeniedException _ ->
+                            ": permission denied; give the user "
+                                    + System.getProperty("user.name")
+                                    + " access to it";
+                    default -> "";
+                };
+    }
+}

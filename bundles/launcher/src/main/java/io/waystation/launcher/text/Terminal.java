@@ -1,0 +1,50 @@
+package io.waystation.launcher.text;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.PrintWriter;
+import java.io.Writer;
+
+/** Escapes command output on a terminal, and leaves piped output unchanged. Stateless. */
+public final class Terminal {
+    private Terminal() {}
+
+    /** Returns whether standard output is a terminal, as {@code bin/waystation} found it. */
+    public static boolean isAttached() {
+        return Boolean.getBoolean("waystation.terminal");
+    }
+
+    /** Returns a value as text that takes one line on a terminal. */
+    public static String oneLine(@Nullable Object value) {
+        String text = String.valueOf(value);
+        return isAttached() ? ControlCharacters.escape(text) : text;
+    }
+
+    /** Returns an unbuffered view of the output that passes no control sequence to a terminal. */
+    public static PrintWriter guard(PrintWriter out) {
+        return isAttached() ? new PrintWriter(new EscapingWriter(out), true) : out;
+    }
+
+    private static final class EscapingWriter extends Writer {
+        private final PrintWriter out;
+
+        EscapingWriter(PrintWriter out) {
+            this.out = out;
+        }
+
+        @Override
+        public void write(char[] characters, int offset, int length) {
+            out.write(ControlCharacters.escapeWithinLines(new String(characters, offset, length)));
+        }
+
+        @Override
+        public void flush() {
+            out.flush();
+        }
+
+        @Override
+        public void close() {
+            out.close();
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.waystation.launcher.text;
+
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.util.Locale;
+
+/** Reads points in time that begin with the year. Stateless. */
+public final class Timestamps {
+    private static final DateTimeFormatter FORMAT =
+            new DateTimeFormatterBuilder()
+                    .parseCaseInsensitive()
+                    .appendPattern("uuuu-M-d[['T'][' ']['#']H:mm[:ss")
+                    .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true)
+                    .appendPattern("]][' '][XXX][X]")
+                    .parseDefaulting(ChronoField.HOUR_OF_DAY, 0)
+                    .toFormatter(Locale.ROOT)
+                    .withResolverStyle(ResolverStyle.STRICT);
+
+    private Timestamps() {}
+
+    /**
+     * Reads ISO 8601, {@code 2026-12-25 08:52:00}, {@code 2026/12/25 8:52} or a date alone.
+     *
+     * @param zone applies if the text has no offset
+     * @throws java.time.format.DateTimeParseException if the text has another form
+     * @throws IllegalArgumentException if a clock change skips or repeats that local time
+     */
+    public static Instant parse(String text, ZoneId zone) {
+        TemporalAccessor parsed = FORMAT.parse(text.strip().replace('/', '-'));
+        if (parsed.isSupported(ChronoField.OFFSET_SECONDS)) {
+            return Instant.from(parsed);
+        }
+        LocalDateTime local = LocalDateTime.from(parsed);
+        if (zone.getRules().getValidOffsets(local).size() != 1) {
+            throw new IllegalArgumentException(
+                    text
+                            + " falls in a clock change in "
+                            + zone
+                            + "; add an offset such as +01:00");
+        }
+        return local.atZone(zone).toInstant();
+    }
+}

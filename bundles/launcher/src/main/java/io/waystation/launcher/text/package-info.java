@@ -1,0 +1,5 @@
+/** Reads text as people write it, and escapes untrusted text for logs and terminals. */
+@NullMarked
+package io.waystation.launcher.text;
+
+import org.jspecify.annotations.NullMarked;
