@@ -1,8 +1,8 @@
 package io.waystation.launcher;
 
-import io.waystation.launcher.osgi.ClassLockCleaner;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.launcher.host.NativeLibraries;
+import io.waystation.launcher.osgi.ClassLockCleaner;
 
 import org.apache.felix.framework.FrameworkFactory;
 import org.osgi.framework.Bundle;

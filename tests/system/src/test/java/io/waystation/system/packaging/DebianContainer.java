@@ -1,0 +1,90 @@
+package io.waystation.system.packaging;
+
+import io.waystation.system.server.Locations;
+
+import org.awaitility.Awaitility;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/** A new Debian system without Java or a network, booted by systemd-nspawn. */
+final class DebianContainer {
+    private static final Path BASE = Locations.root().resolve("tests/system/target/debian");
+
+    private final Process nspawn;
+    private final Path root;
+
+    /**
+     * @param packages is mounted read-only at /packages
+     */
+    DebianContainer(Path directory, Path packages) throws IOException, InterruptedException {
+        root = directory.resolve("waystation-test");
+        Shell.HOST.run(
+                """
+                if [ ! -d "$1" ]; then
+                  rm -rf --one-file-system "$1.new"
+                  unshare --mount debootstrap --variant=minbase \\
+                    --include=systemd,systemd-sysv,dbus,sudo,iproute2,rpm,libnss-myhostname bookworm "$1.new"
+                  mv "$1.new" "$1"
+                fi
+                cp -a "$1" "$2"
+                """,
+                BASE,
+                root);
+        nspawn =
+                new ProcessBuilder(
+                                "systemd-nspawn",
+                                "--boot",
+                                "--register=no",
+                                "--keep-unit",
+                                "--private-network",
+                                "--link-journal=no",
+                                "--directory=" + root,
+                                "--bind-ro=" + packages + ":/packages")
+                        .redirectErrorStream(true)
+                        .redirectOutput(BASE.resolveSibling("nspawn.log").toFile())
+                        .start();
+    }
+
+    /** Waits for the boot and returns a root shell in /packages. */
+    Shell awaitShell() {
+        long init =
+                Awaitility.await("the container's boot; see target/nspawn.log")
+                        .atMost(Duration.ofMinutes(2))
+                        .failFast(() -> !nspawn.isAlive())
+                        .until(
+                                () -> nspawn.children().filter(this::isBootedInit).findFirst(),
+                                Optional::isPresent)
+                        .orElseThrow()
+                        .pid();
+        return Shell.HOST.within(
+                "nsenter",
+                "--target=" + init,
+                "--all",
+                "--root",
+                "env",
+                "-i",
+                "--chdir=/packages",
+                "HOME=/root",
+                "PATH=/usr/sbin:/usr/bin");
+    }
+
+    private boolean isBootedInit(ProcessHandle process) {
+        Path itsRoot = Path.of("/proc/" + process.pid() + "/root");
+        try {
+            return Files.isSameFile(itsRoot, root)
+                    && Files.exists(itsRoot.resolve("run/dbus/system_bus_socket"));
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    /** Killing the init process ends every process in the container. */
+    void kill() {
+        nspawn.children().forEach(ProcessHandle::destroyForcibly);
+        nspawn.onExit().join();
+    }
+}

@@ -1,0 +1,27 @@
+package io.waystation.system.packaging;
+
+import io.waystation.system.server.Locations;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The code blocks of docs/install.md, by the name that follows their language. */
+final class InstallGuide {
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\w* ?(\\S*)\n(.*?)^```$");
+
+    private InstallGuide() {}
+
+    static Map<String, String> blocks() throws IOException {
+        return BLOCK.matcher(Files.readString(Locations.root().resolve("docs/install.md")))
+                .results()
+                .collect(Collectors.toMap(block -> block.group(1), block -> block.group(2)));
+    }
+
+    static String block(String name) throws IOException {
+        return Objects.requireNonNull(blocks().get(name), name);
+    }
+}
