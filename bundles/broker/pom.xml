@@ -13,6 +13,7 @@
   <name>Waystation broker</name>
   <description>Topics, queues, consumer groups and offsets: a deterministic state machine over a group's log, and what speaks to clients</description>
   <properties>
+    <artemis-selector.version>2.56.0</artemis-selector.version>
     <guava.version>33.5.0-jre</guava.version>
     <failureaccess.version>1.0.3</failureaccess.version>
     <test.jvm.flags>-Dio.netty.leakDetection.level=paranoid</test.jvm.flags>
@@ -35,6 +36,29 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-buffer</artifactId>
+    </dependency>
+    <!-- JMS message selectors; of artemis-commons they need only SimpleString. -->
+    <dependency>
+      <groupId>org.apache.artemis</groupId>
+      <artifactId>artemis-selector</artifactId>
+      <version>${artemis-selector.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.artemis</groupId>
+      <artifactId>artemis-commons</artifactId>
+      <version>${artemis-selector.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- The parser of SQL92 filters; of what its jar comes with it needs Guava's cache alone. -->
     <dependency>
@@ -98,7 +122,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeGroupIds>org.apache.rocketmq,com.google.guava</includeGroupIds>
+              <includeGroupIds>org.apache.rocketmq,com.google.guava,org.apache.artemis</includeGroupIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>

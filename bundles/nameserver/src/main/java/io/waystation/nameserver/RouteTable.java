@@ -6,6 +6,7 @@ import io.waystation.spi.Term;
 import io.waystation.spi.route.BrokerRoute;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.TopicRoute;
+import io.waystation.wire.jms.JmsProtocol;
 
 import org.jspecify.annotations.Nullable;
 
@@ -160,7 +161,10 @@ final class RouteTable implements RouteRegistry {
 
     /** Every topic with its queues, by name; a live view, to be read only. */
     NavigableMap<String, NavigableMap<GroupName, TopicRoute>> topics() {
-        return Collections.unmodifiableNavigableMap(topics);
+        NavigableMap<String, NavigableMap<GroupName, TopicRoute>> listed = new TreeMap<>(topics);
+        // Only a route: tools that visit every topic would not find it on the broker.
+        listed.remove(JmsProtocol.HOME_TOPIC);
+        return listed;
     }
 
     /** Who is told when what is known here changes. */

@@ -10,6 +10,7 @@ import io.waystation.broker.group.PopExpired;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.group.TransactionCheck;
 import io.waystation.broker.group.Trimmed;
+import io.waystation.broker.jms.JmsService;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.limits.SetAside;
 import io.waystation.broker.replica.StoreCopies;
@@ -74,6 +75,8 @@ public final class Broker implements AutoCloseable {
     private final PopRedelivery redelivery;
     private final TransactionProcessor transactions;
     private final RoutePublisher routes;
+    private final JmsService jms;
+    private final JmsHome jmsHome;
     private final AutomaticTopics automaticTopics;
     private final GroupStrategies strategies;
 
@@ -139,6 +142,14 @@ public final class Broker implements AutoCloseable {
                             clock,
                             timers,
                             node.threads().io());
+            jms = new JmsService(engine, environment, executor);
+            jmsHome =
+                    new JmsHome(
+                            options.group(),
+                            options.clusterGroups(),
+                            node.routes(),
+                            jms::hasState,
+                            executor);
             requests =
                     new AccessGate(
                             node.access(),
@@ -150,7 +161,8 @@ public final class Broker implements AutoCloseable {
                                     pulls,
                                     pops,
                                     transactions,
-                                    new ReplicationProcessor(context, timers)));
+                                    new ReplicationProcessor(context, timers),
+                                    new JmsProcessor(jms, jmsHome, node.access())));
             home =
                     options.replicas().isAlone()
                             ? null
@@ -360,6 +372,8 @@ public final class Broker implements AutoCloseable {
                 resends.elected();
                 home.serves(term);
             }
+            jms.start();
+            jmsHome.start(term);
             routes.master(term, engine);
             ready();
         }
@@ -368,6 +382,8 @@ public final class Broker implements AutoCloseable {
         public void onNotMaster() {
             LOG.info("No longer master of group {}", options.group());
             routes.notMaster();
+            jmsHome.stop();
+            jms.stop();
         }
 
         @Override

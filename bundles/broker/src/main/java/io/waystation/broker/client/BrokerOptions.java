@@ -21,6 +21,7 @@ import java.util.TreeMap;
  * @param advertisedHost name or address that clients are given
  * @param folder of the group's store
  * @param strategy name of the group's replication strategy
+ * @param clusterGroups all groups of the cluster, in the configured order
  */
 public record BrokerOptions(
         NodeId node,
@@ -34,7 +35,37 @@ public record BrokerOptions(
         Replicas replicas,
         Topics topics,
         Retention retention,
-        Pending pending) {
+        Pending pending,
+        List<GroupName> clusterGroups) {
+    /** Creates the options of a cluster's only group. */
+    public BrokerOptions(
+            NodeId node,
+            String zone,
+            String cluster,
+            GroupName group,
+            InetSocketAddress bind,
+            String advertisedHost,
+            Path folder,
+            String strategy,
+            Replicas replicas,
+            Topics topics,
+            Retention retention,
+            Pending pending) {
+        this(
+                node,
+                zone,
+                cluster,
+                group,
+                bind,
+                advertisedHost,
+                folder,
+                strategy,
+                replicas,
+                topics,
+                retention,
+                pending,
+                List.of(group));
+    }
 
     public BrokerOptions {
         Check.input(

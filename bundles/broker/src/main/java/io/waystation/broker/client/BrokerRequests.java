@@ -4,6 +4,7 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
 
@@ -28,6 +29,7 @@ final class BrokerRequests implements RequestHandler {
     private final ReplyProcessor replies;
     private final RuntimeProcessor runtime;
     private final ReplicationProcessor replication;
+    private final JmsProcessor jms;
 
     BrokerRequests(
             BrokerContext context,
@@ -36,7 +38,9 @@ final class BrokerRequests implements RequestHandler {
             PullProcessor pulls,
             PopProcessor pops,
             TransactionProcessor transactions,
-            ReplicationProcessor replication) {
+            ReplicationProcessor replication,
+            JmsProcessor jms) {
+        this.jms = jms;
         this.sends = sends;
         this.transactions = transactions;
         this.recalls = new RecallProcessor(context);
@@ -61,7 +65,12 @@ final class BrokerRequests implements RequestHandler {
     @Override
     public void handle(RemotingChannel channel, RemotingCommand request) {
         try {
-            dispatch(channel, request);
+            JmsOperation operation = JmsOperation.of(request.code());
+            if (operation == null) {
+                dispatch(channel, request);
+            } else {
+                jms.handle(channel, request, operation);
+            }
         } catch (WireException e) {
             if (e.responseCode() == ResponseCode.INVALID_PARAMETER) {
                 // Bad input, which is worth a line in the log: the server writes it.

@@ -128,7 +128,14 @@ final class HostedGroups {
                         TimeUnit.HOURS.toMillis(settings.broker_retention_hours()),
                         settings.broker_retention_bytes(),
                         settings.broker_retention_diskPercent()),
-                pending());
+                pending(),
+                settings.broker_groups().length == 0 ? List.of(group) : configuredGroups());
+    }
+
+    private List<GroupName> configuredGroups() {
+        return Arrays.stream(settings.broker_groups())
+                .map(entry -> new GroupName(entry.split("@", 2)[0]))
+                .toList();
     }
 
     private GroupSetup.Pending pending() {

@@ -11,6 +11,7 @@ import io.waystation.wire.body.HeartbeatData;
 import io.waystation.wire.body.LockBatchRequest;
 import io.waystation.wire.body.QueryAssignmentRequest;
 import io.waystation.wire.header.SendRequestHeader;
+import io.waystation.wire.jms.JmsOperation;
 
 import java.util.stream.Stream;
 
@@ -25,6 +26,11 @@ final class RequestRights {
 
     /** What a user lacks for a request, for people; empty: nothing. */
     static String lacking(ClientRights user, RemotingCommand request) {
+        if (JmsOperation.of(request.code()) != null) {
+            // The JMS service checks permissions: they depend on its state, such as a
+            // subscription's topic.
+            return NOTHING;
+        }
         return switch (request.code()) {
             case RequestCode.SEND_MESSAGE,
                     RequestCode.SEND_MESSAGE_V2,

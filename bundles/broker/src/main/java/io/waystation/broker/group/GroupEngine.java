@@ -240,6 +240,11 @@ public final class GroupEngine {
         post(() -> locks.unlock(group, client, queues, completion), completion::refused);
     }
 
+    /** Returns the JMS service's access to the log. */
+    public JmsLog jmsLog() {
+        return new JmsLog(store, pipeline, disk, this::post);
+    }
+
     /** Consumption by POP. */
     public Pops pops() {
         return pops;

@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -25,7 +26,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class GroupState {
     private static final int KIND_MAX = 62;
-    private static final int KIND_KNOWN_MAX = EntryKind.HOLE;
+
+    /** The known entry kinds above {@link EntryKind#HOLE}; all up to it are known. */
+    private static final Set<Integer> LATER_KINDS =
+            Set.of(EntryKind.JMS_STATE, EntryKind.JMS_PAYLOAD);
 
     private final Map<String, TopicSettings> topics = new ConcurrentHashMap<>();
     private final Map<Integer, TopicSettings> topicsByNumber = new ConcurrentHashMap<>();
@@ -214,6 +218,7 @@ final class GroupState {
                     EntryKind.HALF_CHECK,
                     EntryKind.HALF_END ->
                     pending.apply(entry, changes);
+            case EntryKind.JMS_STATE -> JmsEntries.apply(entry.body(), changes);
             case EntryKind.TRIM -> trimPosition = entry.body().getLong();
             case EntryKind.STRATEGY -> applyStrategy(entry, changes);
             default -> {
@@ -325,7 +330,7 @@ final class GroupState {
             if (kind == EntryKind.MESSAGE || !record.contains(kind)) {
                 continue;
             }
-            if (kind > KIND_KNOWN_MAX) {
+            if (kind > EntryKind.HOLE && !LATER_KINDS.contains(kind)) {
                 throw unknown(record, "entries of kind " + kind);
             }
             hasMore = true;

@@ -61,6 +61,12 @@ public final class EntryKind {
      */
     public static final int HOLE = 17;
 
+    /** Changes of JMS destinations, messages, connections and transactions. Feature level 2. */
+    public static final int JMS_STATE = 24;
+
+    /** A JMS message, or a chunk of one. Feature level 2. */
+    public static final int JMS_PAYLOAD = 25;
+
     /** A command of a state machine that is no group of messages, in a log of its own. */
     public static final int COMMAND = 62;
 

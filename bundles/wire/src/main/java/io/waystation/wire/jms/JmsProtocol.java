@@ -8,6 +8,9 @@ public final class JmsProtocol {
     /** The queue that receives messages whose delivery failed too often. */
     public static final String DEAD_LETTER_QUEUE = "DLQ";
 
+    /** The priority of a message that states none. */
+    public static final int DEFAULT_PRIORITY = 4;
+
     /** Maximum length of a destination name, subscription name, client id or message group id. */
     public static final int NAME_CHARS_MAX = 255;
 

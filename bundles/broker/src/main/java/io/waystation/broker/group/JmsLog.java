@@ -1,0 +1,95 @@
+package io.waystation.broker.group;
+
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.StateChanges;
+import io.waystation.spi.store.StateTable;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Gives the JMS service access to the group's log and state. {@link #post} is thread-safe; the
+ * methods that write must be called from a posted task.
+ */
+public final class JmsLog {
+    /** The first byte of every JMS key in the state table. */
+    public static final byte KEY_PREFIX = 'J';
+
+    private final GroupStore store;
+    private final BatchPipeline pipeline;
+    private final DiskGuard disk;
+    private final Posts posts;
+
+    JmsLog(GroupStore store, BatchPipeline pipeline, DiskGuard disk, Posts posts) {
+        this.store = store;
+        this.pipeline = pipeline;
+        this.disk = disk;
+        this.posts = posts;
+    }
+
+    /** Runs a task on the group's executor if this replica is the master, or else refuses it. */
+    public void post(Runnable task, Consumer<Refusal> refused) {
+        posts.post(task, refused);
+    }
+
+    /** Returns the committed state. */
+    public StateTable state() {
+        return store.state();
+    }
+
+    /** Returns the end of the committed and applied log. */
+    public long appliedPosition() {
+        return store.status().appliedPosition();
+    }
+
+    /** Returns whether the disk lacks room for new messages of this size. */
+    public boolean isDiskFullFor(long bytes) {
+        return disk.isFullFor(bytes);
+    }
+
+    /** Returns a committed payload, or null if it is damaged. May read from the disk. */
+    public byte @Nullable [] readPayload(long position) {
+        List<byte[]> found = new ArrayList<>(1);
+        store.finder()
+                .entryAt(
+                        position, EntryKind.JMS_PAYLOAD, body -> found.add(GroupState.bytes(body)));
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    /** Appends a payload and returns its position. It has no effect until a row refers to it. */
+    public long appendPayload(byte[] payload, Completion completion) {
+        BatchBuilder batch = pipeline.open(payload.length);
+        long position = batch.nextPosition();
+        batch.beginEntry(EntryKind.JMS_PAYLOAD, EntryCodec.VERSION, payload.length).put(payload);
+        batch.endEntry();
+        pipeline.complete(completion);
+        return position;
+    }
+
+    /**
+     * Appends row changes, which take effect atomically.
+     *
+     * @param isValid checked last, because making room may fail the previous batch, on which the
+     *     changes depend; if false, nothing is appended or completed
+     */
+    public void appendChanges(
+            StateChanges changes, BooleanSupplier isValid, Completion completion) {
+        int length = JmsEntries.lengthMax(changes);
+        BatchBuilder batch = pipeline.open(length);
+        if (isValid.getAsBoolean()) {
+            JmsEntries.write(batch, changes, length);
+            pipeline.complete(completion);
+        }
+    }
+
+    /** Completes when everything appended so far is committed, possibly before returning. */
+    public void awaitCommit(Completion completion) {
+        pipeline.completeLater(completion);
+    }
+}

@@ -1,0 +1,40 @@
+package io.waystation.broker.jms;
+
+import io.waystation.broker.jms.session.JmsRequest;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsFields;
+
+/** A request that is answered once. */
+final class Call {
+    final JmsRequest request;
+    final int bytes;
+    private final JmsService.Response response;
+    private boolean isAnswered;
+
+    Call(JmsRequest request, int bytes, JmsService.Response response) {
+        this.response = response;
+        this.request = request;
+        this.bytes = bytes;
+    }
+
+    void succeed(JmsFields result) {
+        if (!isAnswered) {
+            isAnswered = true;
+            response.succeeded(result);
+        }
+    }
+
+    void fail(WireException error) {
+        if (!isAnswered) {
+            isAnswered = true;
+            response.failed(error);
+        }
+    }
+
+    /** Leaves the outcome open. Closing the link keeps later requests from overtaking the retry. */
+    void interrupt(String reason) {
+        fail(JmsError.RECONNECT.exception(reason));
+        request.link().close();
+    }
+}

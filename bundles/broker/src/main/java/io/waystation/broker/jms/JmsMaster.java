@@ -1,0 +1,185 @@
+package io.waystation.broker.jms;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.queue.QueueSweeper;
+import io.waystation.broker.jms.session.ClientRequests;
+import io.waystation.broker.jms.store.Payloads;
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+import io.waystation.broker.jms.store.Rows;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsOperation;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The JMS state of a master, from loading until a write fails or mastership ends. Confined to the
+ * group's executor.
+ */
+final class JmsMaster {
+    private static final int FORMAT_VERSION = 1;
+    private static final long TIMEOUT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** Responses with message data that may wait for a commit; each has up to 3 MiB. */
+    private static final int WAITING_READS_MAX = 16;
+
+    private final Rows rows;
+    private final Payloads payloads;
+    private final NodeClock clock;
+    private final ClientRequests clients;
+    private final QueueSweeper sweeper;
+    private final Runnable wakeUp;
+    private final Set<Call> unanswered = new LinkedHashSet<>();
+    private long lastTimeoutCheckNs;
+    private long relocateBefore;
+    private int waitingReads;
+    private boolean isMaintenanceDue = true;
+    private boolean isMaintenanceUncommitted;
+
+    JmsMaster(GroupEngine engine, NodeEnvironment environment, Rows rows, Runnable wakeUp) {
+        this.rows = rows;
+        this.clock = environment.clock();
+        this.wakeUp = wakeUp;
+        checkFormat(rows);
+        payloads =
+                new Payloads(
+                        engine.jmsLog(),
+                        rows,
+                        position -> engine.alarms().ofMaster().raise(damaged(position)));
+        GroupSetup setup = engine.setup();
+        QueueStore store =
+                QueueStore.load(rows, payloads, clock, setup.topics().isMadeOnFirstSend());
+        String cluster =
+                environment.features().clusterId().map(Object::toString).orElse(setup.cluster());
+        clients = new ClientRequests(store, cluster + "/" + setup.group(), wakeUp);
+        sweeper = new QueueSweeper(rows, payloads, store.catalog(), store.queues());
+        checkTimeouts();
+    }
+
+    /** Returns whether further requests must wait for a commit, which then calls the wake-up. */
+    boolean isSaturated() {
+        return waitingReads >= WAITING_READS_MAX;
+    }
+
+    /** Executes a request. Its response, even an error, waits for all that was decided before. */
+    void execute(Call call) {
+        unanswered.add(call);
+        try {
+            clients.execute(call.request, fields -> respond(call, () -> call.succeed(fields)));
+        } catch (WireException e) {
+            respond(call, () -> call.fail(e));
+        } catch (RuntimeException e) {
+            if (rows.isOpen() && !(e instanceof WaystationException)) {
+                // A retry would fail again, and interrupt all other clients each time.
+                call.fail(
+                        JmsError.INTERNAL.exception(
+                                "The broker failed to execute the request: " + e));
+            }
+            throw e;
+        }
+        JmsOperation operation = call.request.operation();
+        if (operation == JmsOperation.BROWSE || operation == JmsOperation.READ_CHUNK) {
+            waitingReads++;
+            rows.afterCommit(
+                    () -> {
+                        waitingReads--;
+                        wakeUp.run();
+                    });
+        }
+        rows.checkpoint();
+    }
+
+    /** Does background work that is due, dispatches, and appends all changes to the log. */
+    void finishTurn() {
+        if (isMaintenanceDue && !isMaintenanceUncommitted) {
+            maintain();
+        }
+        clients.dispatcher().dispatch();
+        rows.flush();
+    }
+
+    void requestMaintenance() {
+        isMaintenanceDue = true;
+        wakeUp.run();
+    }
+
+    /** Returns the first log position that is needed, and tries to free those before another. */
+    long firstNeeded(long wantedPosition) {
+        long needed = payloads.firstNeeded();
+        relocateBefore = needed < wantedPosition ? wantedPosition : 0;
+        return needed;
+    }
+
+    void close(String reason) {
+        rows.close();
+        unanswered.forEach(call -> call.interrupt(reason));
+        unanswered.clear();
+        clients.closeLinks();
+    }
+
+    private void respond(Call call, Runnable completion) {
+        rows.afterCommit(
+                () -> {
+                    unanswered.remove(call);
+                    completion.run();
+                });
+    }
+
+    /** Does one slice. The next waits for its commit, so background work cannot flood the log. */
+    private void maintain() {
+        isMaintenanceDue = false;
+        isMaintenanceUncommitted = true;
+        if (clock.monotonicNs() - lastTimeoutCheckNs >= TIMEOUT_CHECK_NS) {
+            checkTimeouts();
+        }
+        clients.dispatcher().resumeThrottled();
+        if (relocateBefore > 0 && !payloads.relocateBefore(relocateBefore)) {
+            relocateBefore = 0;
+        }
+        boolean hasMore = sweeper.sweep(clock.wallMs()) || relocateBefore > 0;
+        rows.afterCommit(
+                () -> {
+                    isMaintenanceUncommitted = false;
+                    if (hasMore) {
+                        requestMaintenance();
+                    }
+                });
+    }
+
+    private void checkTimeouts() {
+        lastTimeoutCheckNs = clock.monotonicNs();
+        clients.expire();
+    }
+
+    private static void checkFormat(Rows rows) {
+        Row format = rows.get(Table.FORMAT.key());
+        if (format == null) {
+            rows.put(Table.FORMAT.key(), new RowWriter().number(FORMAT_VERSION));
+        } else if (format.number() != FORMAT_VERSION) {
+            throw new WaystationException(
+                    WaystationException.Category.FATAL,
+                    "The JMS state was written by a newer release; upgrade this node");
+        }
+    }
+
+    private static ReplicaAlarm damaged(long position) {
+        return new ReplicaAlarm(
+                "JMS_MESSAGE_DAMAGED",
+                "",
+                position,
+                "The JMS message at log position "
+                        + position
+                        + " cannot be read and is skipped. Hand the group over to another replica,"
+                        + " or restore a backup.");
+    }
+}

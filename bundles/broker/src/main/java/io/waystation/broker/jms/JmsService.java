@@ -1,0 +1,262 @@
+package io.waystation.broker.jms;
+
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.JmsLog;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.jms.queue.WorkBudget;
+import io.waystation.broker.jms.session.JmsRequest;
+import io.waystation.broker.jms.store.Rows;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsFields;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Runs JMS on one group. Requests that arrive together are executed in one <em>turn</em> on the
+ * group's executor and share a log entry. A group that never receives a request stores nothing.
+ *
+ * <p>There is one recovery path: whenever a write fails, the in-memory state is dropped and
+ * reloaded, and clients reconnect exactly as after a failover.
+ */
+public final class JmsService {
+    private static final Logger LOG = LoggerFactory.getLogger(JmsService.class);
+    private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long RELOAD_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final GroupEngine engine;
+    private final JmsLog log;
+    private final NodeEnvironment environment;
+    private final SerialExecutor executor;
+    private final Queue<Call> inbox = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isTurnQueued = new AtomicBoolean();
+    private volatile boolean isTurnWanted;
+    private volatile boolean hasState;
+    private @Nullable JmsMaster master;
+    private boolean isLoading;
+
+    /** Whether no JMS entry is uncommitted, so that the state can be loaded. */
+    private boolean isLogSettled;
+
+    private boolean isTicking;
+    private long reloadAtNs;
+
+    /**
+     * Creates the service before the engine can become master.
+     *
+     * @param executor the engine's
+     */
+    public JmsService(GroupEngine engine, NodeEnvironment environment, SerialExecutor executor) {
+        this.engine = engine;
+        this.log = engine.jmsLog();
+        this.environment = environment;
+        this.executor = executor;
+        engine.trimHolds()
+                .put("unconsumed JMS messages", (wanted, isDiskPressure) -> firstNeeded(wanted));
+    }
+
+    /** Returns whether the group stores JMS state, as of its last mastership here. Thread-safe. */
+    public boolean hasState() {
+        return hasState;
+    }
+
+    /**
+     * Queues a request. The caller bounds the number of unanswered ones. Thread-safe.
+     *
+     * @param bytes the size of the encoded request
+     * @param response called once, in protocol order, with a result or an error; must not block
+     */
+    public void submit(JmsRequest request, int bytes, Response response) {
+        ClusterFeatures features = environment.features();
+        if (!features.isEnabled(FeatureLevel.V2)) {
+            response.failed(
+                    JmsError.UNSUPPORTED.exception(features.refusal(FeatureLevel.V2, "JMS")));
+            return;
+        }
+        inbox.add(new Call(request, bytes, response));
+        requestTurn();
+    }
+
+    /** Receives the outcome of a request. */
+    public interface Response {
+        void succeeded(JmsFields result);
+
+        void failed(WireException error);
+    }
+
+    /** Starts serving. Call on the executor when mastership begins. */
+    public void start() {
+        hasState = log.state().get(Table.FORMAT.key()) != null;
+        reloadAtNs = environment.clock().monotonicNs();
+        if (hasState) {
+            startTicking();
+        }
+    }
+
+    /** Disconnects all clients. Call on the executor when mastership ends. */
+    public void stop() {
+        unload("This broker is no longer the group's master");
+    }
+
+    private void requestTurn() {
+        isTurnWanted = true;
+        if (isTurnQueued.compareAndSet(false, true)) {
+            log.post(this::turn, this::turnRefused);
+        }
+    }
+
+    private void turn() {
+        isTurnWanted = false;
+        JmsMaster current = master;
+        if (current != null) {
+            guarded(() -> serve(current));
+        } else if (isLogSettled) {
+            guarded(this::load);
+        } else {
+            awaitLoad();
+        }
+        endTurn();
+    }
+
+    /** May run on any thread. No turn starts meanwhile, so none can skip a client's request. */
+    private void turnRefused(Refusal refusal) {
+        isTurnWanted = false;
+        interruptQueued(refusal.text());
+        endTurn();
+    }
+
+    private void endTurn() {
+        isTurnQueued.set(false);
+        if (isTurnWanted) {
+            requestTurn();
+        }
+    }
+
+    private void serve(JmsMaster current) {
+        WorkBudget budget = new WorkBudget();
+        while (master == current
+                && !current.isSaturated()
+                && !inbox.isEmpty()
+                && !budget.isSpent()) {
+            Call call = inbox.remove();
+            budget.spend(call.bytes);
+            if (call.request.link().isOpen()) {
+                current.execute(call);
+            } else {
+                call.interrupt("The socket is closed");
+            }
+        }
+        if (master == current) {
+            current.finishTurn();
+        }
+        if (budget.isSpent()) {
+            requestTurn();
+        }
+    }
+
+    /** Loads the state once the entries of an earlier attempt have committed or vanished. */
+    private void awaitLoad() {
+        boolean isNeeded = hasState || !inbox.isEmpty();
+        if (isLoading || !isNeeded || environment.clock().monotonicNs() - reloadAtNs < 0) {
+            return;
+        }
+        isLoading = true;
+        startTicking();
+        log.awaitCommit(
+                new Completion() {
+                    @Override
+                    public void committed() {
+                        isLoading = false;
+                        isLogSettled = true;
+                        requestTurn();
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        isLoading = false;
+                        interruptQueued(refusal.text());
+                    }
+                });
+    }
+
+    private void load() {
+        isLogSettled = false;
+        hasState = true;
+        Rows rows = new Rows(log, refusal -> unload(refusal.text()));
+        JmsMaster loaded = new JmsMaster(engine, environment, rows, this::requestTurn);
+        if (rows.isOpen()) {
+            master = loaded;
+            serve(loaded);
+        }
+    }
+
+    private void guarded(Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            unload(e.toString());
+            if (e instanceof WaystationException failure
+                    && failure.category() == WaystationException.Category.RETRY) {
+                return;
+            }
+            LOG.error("Group {}: JMS failed and will be reloaded", engine.setup().group(), e);
+            throw e;
+        }
+    }
+
+    private void unload(String reason) {
+        JmsMaster closing = master;
+        master = null;
+        isLogSettled = false;
+        reloadAtNs = environment.clock().monotonicNs() + RELOAD_DELAY_NS;
+        if (closing != null) {
+            closing.close(reason);
+        }
+        interruptQueued(reason);
+    }
+
+    private void interruptQueued(String reason) {
+        for (Call call = inbox.poll(); call != null; call = inbox.poll()) {
+            call.interrupt(reason);
+        }
+    }
+
+    private long firstNeeded(long wantedPosition) {
+        if (master != null) {
+            return master.firstNeeded(wantedPosition);
+        }
+        return hasState ? 0 : wantedPosition;
+    }
+
+    private void startTicking() {
+        if (!isTicking) {
+            isTicking = true;
+            executor.execute(this::tick);
+        }
+    }
+
+    private void tick() {
+        isTicking = engine.isMaster();
+        if (isTicking) {
+            if (master != null) {
+                master.requestMaintenance();
+            }
+            requestTurn();
+            executor.schedule(TICK_NS, this::tick);
+        }
+    }
+}

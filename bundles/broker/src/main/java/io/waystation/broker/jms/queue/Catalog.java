@@ -1,0 +1,202 @@
+package io.waystation.broker.jms.queue;
+
+import io.waystation.broker.jms.store.RowWriter;
+import io.waystation.broker.jms.store.Rows;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsProtocol;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** All destinations and subscriptions. Invalid requests throw before anything is changed. */
+public final class Catalog {
+    static final JmsAddress DEAD_LETTERS = JmsAddress.queue(JmsProtocol.DEAD_LETTER_QUEUE);
+
+    private final Rows rows;
+    private final boolean createsOnFirstUse;
+    private final NavigableMap<Long, Destination> destinations = new TreeMap<>();
+    private final Map<JmsAddress, Destination> byAddress = new HashMap<>();
+    private final NavigableMap<Long, Subscription> subscriptions = new TreeMap<>();
+    private final Map<SubscriptionSpec.Key, Subscription> byKey = new HashMap<>();
+    private final Map<Long, Set<Destination>> byOwner = new HashMap<>();
+    private long selectorChars;
+
+    /** Deleted subscriptions that may still have messages. */
+    final Deque<Long> deleted = new ArrayDeque<>();
+
+    /** Loads the catalog. */
+    public Catalog(Rows rows, boolean createsOnFirstUse) {
+        this.rows = rows;
+        this.createsOnFirstUse = createsOnFirstUse;
+        rows.forEach(Table.DESTINATION.key(), row -> register(Destination.read(row)));
+        rows.forEach(
+                Table.SUBSCRIPTION.key(),
+                row -> {
+                    Destination destination =
+                            Objects.requireNonNull(destinations.get(row.number()));
+                    register(
+                            new Subscription(
+                                    row.keyPart(0), destination, SubscriptionSpec.read(row)));
+                });
+        rows.forEach(
+                Table.COUNTERS.key(),
+                row -> Objects.requireNonNull(subscription(row.keyPart(0))).counters.read(row));
+        rows.forEach(Table.DELETED.key(), row -> deleted.add(row.keyPart(0)));
+    }
+
+    public @Nullable Destination find(JmsAddress address) {
+        return byAddress.get(address);
+    }
+
+    /** Returns a destination that must exist. */
+    public Destination get(JmsAddress address) {
+        Destination destination = find(address);
+        if (destination == null) {
+            throw JmsError.INVALID_DESTINATION.exception("The " + address + " does not exist");
+        }
+        return destination;
+    }
+
+    /** Returns a destination, creating it if that is allowed on first use. */
+    public Destination use(JmsAddress address) {
+        return createsOnFirstUse && !address.isTemporary()
+                ? ensure(address, Destination.NO_OWNER)
+                : get(address);
+    }
+
+    /** Returns a destination, creating it for an owner if it does not exist. */
+    public Destination ensure(JmsAddress address, long owner) {
+        Destination destination = find(address);
+        if (destination != null) {
+            return destination;
+        }
+        if (!address.equals(DEAD_LETTERS)) {
+            Limit.DESTINATIONS.check(destinations.size() + 1L);
+            Limit.SUBSCRIPTIONS.check(subscriptions.size() + 1L);
+            Limit.TEMPORARY_DESTINATIONS.check(byOwner.getOrDefault(owner, Set.of()).size() + 1L);
+        }
+        destination = new Destination(rows.nextId(), address, owner, DestinationSettings.DEFAULT);
+        rows.insert(Table.DESTINATION.key(destination.id()), destination.toRow());
+        register(destination);
+        if (address.isQueue()) {
+            create(destination, SubscriptionSpec.QUEUE);
+        }
+        return destination;
+    }
+
+    public void configure(Destination destination, DestinationSettings settings) {
+        destination.settings = settings;
+        rows.put(Table.DESTINATION.key(destination.id()), destination.toRow());
+    }
+
+    /** Deletes a destination that has no consumers, with its subscriptions and messages. */
+    public void delete(Destination destination) {
+        if (destination.consumers() > 0) {
+            throw JmsError.ILLEGAL_STATE.exception(
+                    "The " + destination.address() + " has consumers; close them first");
+        }
+        List.copyOf(destination.subscriptions).forEach(this::unsubscribe);
+        rows.delete(Table.DESTINATION.key(destination.id()));
+        destinations.remove(destination.id());
+        byAddress.remove(destination.address());
+        Set<Destination> owned = byOwner.get(destination.owner());
+        if (owned != null && owned.remove(destination) && owned.isEmpty()) {
+            byOwner.remove(destination.owner());
+        }
+    }
+
+    /** Returns a copy of a connection's temporary destinations. */
+    public List<Destination> ownedBy(long connection) {
+        return List.copyOf(byOwner.getOrDefault(connection, Set.of()));
+    }
+
+    /** Returns the destinations from an id on, in the order of their creation. */
+    public Collection<Destination> destinationsFrom(long id) {
+        return destinations.tailMap(id).values();
+    }
+
+    /** Returns the subscriptions from an id on, in the order of their creation. */
+    public Collection<Subscription> subscriptionsFrom(long id) {
+        return subscriptions.tailMap(id).values();
+    }
+
+    public @Nullable Subscription subscription(long id) {
+        return subscriptions.get(id);
+    }
+
+    public @Nullable Subscription subscription(SubscriptionSpec.Key key) {
+        return byKey.get(key);
+    }
+
+    /** Creates a subscription, replacing an idle one with the same key. */
+    public Subscription subscribe(Destination topic, SubscriptionSpec spec) {
+        Limit.SUBSCRIPTIONS.check(subscriptions.size() + 1L);
+        Limit.TOPIC_SUBSCRIPTIONS.check(topic.subscriptions.size() + 1L);
+        Limit.SELECTOR_CHARS.check(selectorChars + spec.selector().text().length());
+        Subscription replaced = subscription(spec.key());
+        if (replaced != null) {
+            unsubscribe(replaced);
+        }
+        return create(topic, spec);
+    }
+
+    /** Deletes a subscription that has no consumers. Its messages are removed in the background. */
+    public void unsubscribe(Subscription subscription) {
+        if (subscription.consumers > 0) {
+            throw JmsError.ILLEGAL_STATE.exception(
+                    "Subscription " + subscription.spec().key().name() + " has an active consumer");
+        }
+        long id = subscription.id();
+        rows.delete(Table.SUBSCRIPTION.key(id));
+        rows.delete(Table.COUNTERS.key(id));
+        if (subscription.counters.depth > 0) {
+            rows.insert(Table.DELETED.key(id), new RowWriter());
+            deleted.add(id);
+        }
+        subscriptions.remove(id);
+        byKey.remove(subscription.spec().key());
+        subscription.destination().subscriptions.remove(subscription);
+        selectorChars -= subscription.spec().selector().text().length();
+    }
+
+    private Subscription create(Destination destination, SubscriptionSpec spec) {
+        Subscription subscription = new Subscription(rows.nextId(), destination, spec);
+        rows.insert(
+                Table.SUBSCRIPTION.key(subscription.id()),
+                spec.writeTo(new RowWriter().number(destination.id())));
+        register(subscription);
+        return subscription;
+    }
+
+    private void register(Destination destination) {
+        destinations.put(destination.id(), destination);
+        byAddress.put(destination.address(), destination);
+        if (destination.owner() != Destination.NO_OWNER) {
+            byOwner.computeIfAbsent(destination.owner(), owner -> new LinkedHashSet<>())
+                    .add(destination);
+        }
+    }
+
+    private void register(Subscription subscription) {
+        SubscriptionSpec spec = subscription.spec();
+        subscriptions.put(subscription.id(), subscription);
+        subscription.destination().subscriptions.add(subscription);
+        selectorChars += spec.selector().text().length();
+        if (!spec.key().name().isEmpty()) {
+            byKey.put(spec.key(), subscription);
+        }
+    }
+}

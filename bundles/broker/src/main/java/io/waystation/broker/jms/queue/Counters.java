@@ -1,0 +1,61 @@
+package io.waystation.broker.jms.queue;
+
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+
+/** The stored message counts of a subscription. */
+public final class Counters {
+    long depth;
+    long bytes;
+    long scheduled;
+    long enqueued;
+    long expired;
+    long deadLettered;
+
+    Counters() {}
+
+    void read(Row row) {
+        depth = row.number();
+        bytes = row.number();
+        scheduled = row.number();
+        enqueued = row.number();
+        expired = row.number();
+        deadLettered = row.number();
+    }
+
+    RowWriter toRow() {
+        return new RowWriter()
+                .number(depth)
+                .number(bytes)
+                .number(scheduled)
+                .number(enqueued)
+                .number(expired)
+                .number(deadLettered);
+    }
+
+    /** Returns the number of unacknowledged messages: available, scheduled or being delivered. */
+    public long depth() {
+        return depth;
+    }
+
+    /** Returns the size of the messages counted by {@link #depth}. */
+    public long bytes() {
+        return bytes;
+    }
+
+    public long scheduled() {
+        return scheduled;
+    }
+
+    public long enqueued() {
+        return enqueued;
+    }
+
+    public long expired() {
+        return expired;
+    }
+
+    public long deadLettered() {
+        return deadLettered;
+    }
+}

@@ -1,0 +1,54 @@
+package io.waystation.broker.jms.queue;
+
+import io.waystation.broker.jms.selector.Selector;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The first available messages of a subscription that match one selector, shared by all consumers
+ * with that selector. Invariant: every available match before the frontier is in the window.
+ */
+public final class Cursor {
+    static final long END = Long.MAX_VALUE;
+
+    final Subscription subscription;
+    final Selector selector;
+    final NavigableMap<Long, QueuedMessage> window = new TreeMap<>();
+    long frontier;
+    int consumers;
+
+    Cursor(Subscription subscription, Selector selector) {
+        this.subscription = subscription;
+        this.selector = selector;
+        this.frontier = subscription.counters.depth == 0 ? END : 0;
+    }
+
+    public Subscription subscription() {
+        return subscription;
+    }
+
+    /** Returns the first message in the window that a consumer may take, or null. */
+    public @Nullable QueuedMessage first(Predicate<QueuedMessage> isEligible) {
+        for (QueuedMessage message : window.values()) {
+            if (isEligible.test(message)) {
+                return message;
+            }
+        }
+        return null;
+    }
+
+    /** Passes over a message that cannot be read. It stays stored. */
+    public void skip(QueuedMessage message) {
+        window.remove(message.order());
+    }
+
+    void shrinkTo(int size) {
+        while (window.size() > size) {
+            frontier = window.pollLastEntry().getKey();
+        }
+    }
+}

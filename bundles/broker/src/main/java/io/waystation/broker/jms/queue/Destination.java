@@ -1,0 +1,73 @@
+package io.waystation.broker.jms.queue;
+
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** A queue, which has exactly one subscription, or a topic, which has any number. */
+public final class Destination {
+    /** The owner of a destination or subscription that belongs to no connection. */
+    public static final long NO_OWNER = 0;
+
+    private final long id;
+    private final JmsAddress address;
+    private final long owner;
+    final List<Subscription> subscriptions = new ArrayList<>(1);
+    DestinationSettings settings;
+
+    Destination(long id, JmsAddress address, long owner, DestinationSettings settings) {
+        this.id = id;
+        this.address = address;
+        this.owner = owner;
+        this.settings = settings;
+    }
+
+    static Destination read(Row row) {
+        JmsAddress address = new JmsAddress(JmsAddress.Kind.valueOf(row.text()), row.text());
+        return new Destination(
+                row.keyPart(0), address, row.number(), DestinationSettings.read(row));
+    }
+
+    RowWriter toRow() {
+        return settings.writeTo(
+                new RowWriter().text(address.kind().name()).text(address.name()).number(owner));
+    }
+
+    public long id() {
+        return id;
+    }
+
+    public JmsAddress address() {
+        return address;
+    }
+
+    /** Returns the number of the connection that owns this temporary destination. */
+    public long owner() {
+        return owner;
+    }
+
+    public DestinationSettings settings() {
+        return settings;
+    }
+
+    public List<Subscription> subscriptions() {
+        return Collections.unmodifiableList(subscriptions);
+    }
+
+    /** Returns the subscription that holds the messages of this queue. */
+    public Subscription queue() {
+        if (!address.isQueue()) {
+            throw JmsError.INVALID_DESTINATION.exception("The " + address + " is not a queue");
+        }
+        return subscriptions.getFirst();
+    }
+
+    public int consumers() {
+        return subscriptions.stream().mapToInt(Subscription::consumers).sum();
+    }
+}

@@ -1,0 +1,40 @@
+package io.waystation.broker.jms.queue;
+
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsProtocol;
+
+/** The counts that bound the master's memory. */
+public enum Limit {
+    DESTINATIONS(50_000, "destinations"),
+    SUBSCRIPTIONS(100_000, "queues and subscriptions"),
+    TOPIC_SUBSCRIPTIONS(10_000, "subscriptions per topic"),
+    CONNECTIONS(20_000, "JMS connections"),
+    CONSUMERS(50_000, "JMS consumers"),
+    CONNECTION_CONSUMERS(20_000, "consumers per connection"),
+    TEMPORARY_DESTINATIONS(10_000, "temporary destinations per connection"),
+    SELECTOR_CHARS(2_000_000, "characters in all selectors"),
+    UPLOADS(256, "unfinished large messages per connection"),
+    BRANCHES(JmsProtocol.LIST_SIZE_MAX, "unfinished XA branches"),
+    TRANSACTION_SIZE(JmsProtocol.TRANSACTION_SIZE_MAX, "messages per transaction or request"),
+    STAGED(250_000, "uncommitted messages in all transactions");
+
+    private final int max;
+    private final String subject;
+
+    Limit(int max, String subject) {
+        this.max = max;
+        this.subject = subject;
+    }
+
+    /**
+     * Checks a count that a request would lead to.
+     *
+     * @throws io.waystation.wire.WireException if it exceeds the limit
+     */
+    public void check(long count) {
+        if (count > max) {
+            throw JmsError.LIMIT_EXCEEDED.exception(
+                    "The broker allows at most " + max + " " + subject);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.waystation.broker.jms.queue;
+
+import io.waystation.broker.jms.store.Payloads;
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+import io.waystation.broker.jms.store.Rows;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.spi.env.NodeClock;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Moves messages through a subscription. A message is <em>scheduled</em>, <em>available</em> or
+ * <em>taken</em>; whoever takes one must store it elsewhere, put it back or remove it before the
+ * next flush. Each message holds one reference to its payload.
+ */
+public final class Queues {
+    private final Rows rows;
+    private final Payloads payloads;
+    private final Catalog catalog;
+    private final Cursors cursors;
+    private final NodeClock clock;
+    private final LinkedHashSet<Subscription> ready = new LinkedHashSet<>();
+
+    /** Subscriptions that may have scheduled or expiring messages. */
+    final Set<Subscription> timed = new LinkedHashSet<>();
+
+    public Queues(Rows rows, Payloads payloads, Catalog catalog, Cursors cursors, NodeClock clock) {
+        this.rows = rows;
+        this.payloads = payloads;
+        this.catalog = catalog;
+        this.cursors = cursors;
+        this.clock = clock;
+    }
+
+    /** Adds a message behind all others of its priority, now or at a due time. */
+    public void enqueue(Subscription subscription, QueuedMessage message, long dueMs) {
+        subscription.counters.depth++;
+        subscription.counters.bytes += message.bytes();
+        subscription.counters.enqueued++;
+        QueuedMessage arrived = message.arrivedAs(rows.nextId());
+        if (dueMs > clock.wallMs()) {
+            schedule(subscription, arrived, dueMs);
+        } else {
+            makeAvailable(subscription, arrived);
+            saveCounters(subscription);
+        }
+    }
+
+    /** Makes a message available at its place in the order. */
+    public void makeAvailable(Subscription subscription, QueuedMessage message) {
+        rows.insert(
+                Table.AVAILABLE.key(subscription.id(), message.order()),
+                message.writeTo(new RowWriter()));
+        if (message.expiresAtMs() != 0) {
+            rows.insert(expiryKey(subscription.id(), message), new RowWriter());
+            subscription.nextExpiryMs = Math.min(subscription.nextExpiryMs, message.expiresAtMs());
+            timed.add(subscription);
+        }
+        cursors.added(subscription, message);
+        markReady(subscription);
+    }
+
+    /** Takes an available message. */
+    public void take(Subscription subscription, QueuedMessage message) {
+        rows.delete(Table.AVAILABLE.key(subscription.id(), message.order()));
+        if (message.expiresAtMs() != 0) {
+            rows.delete(expiryKey(subscription.id(), message));
+        }
+        subscription.cursors.values().forEach(cursor -> cursor.skip(message));
+    }
+
+    /** Removes a taken message for good. */
+    public void remove(Subscription subscription, QueuedMessage message) {
+        uncount(subscription, message);
+        payloads.release(message.payload());
+    }
+
+    /** Removes an available message that has expired. */
+    public void expire(Subscription subscription, QueuedMessage message) {
+        take(subscription, message);
+        subscription.counters.expired++;
+        remove(subscription, message);
+    }
+
+    /**
+     * Puts a taken message back after a failed delivery.
+     *
+     * @param mayDeadLetter false if the application has probably not seen the message
+     */
+    public void redeliver(Subscription subscription, QueuedMessage message, boolean mayDeadLetter) {
+        Destination destination = subscription.destination();
+        DestinationSettings settings = destination.settings();
+        QueuedMessage failed = message.failed();
+        boolean isExhausted =
+                settings.deliveriesMax() != 0 && failed.failures() >= settings.deliveriesMax();
+        if (isExhausted && mayDeadLetter && !destination.address().equals(Catalog.DEAD_LETTERS)) {
+            subscription.counters.deadLettered++;
+            move(
+                    subscription,
+                    message,
+                    catalog.ensure(Catalog.DEAD_LETTERS, Destination.NO_OWNER).queue());
+        } else if (settings.redeliveryDelayMs() > 0) {
+            schedule(subscription, failed, clock.wallMs() + settings.redeliveryDelayMs());
+        } else {
+            makeAvailable(subscription, failed);
+        }
+    }
+
+    /** Notes that a subscription may have something to deliver. */
+    public void markReady(Subscription subscription) {
+        if (subscription.consumers > 0) {
+            ready.add(subscription);
+        }
+    }
+
+    public boolean hasReady() {
+        return !ready.isEmpty();
+    }
+
+    /** Removes and returns the subscription that has been ready longest. */
+    public Subscription nextReady() {
+        return ready.removeFirst();
+    }
+
+    /** Moves a taken message to the end of another subscription. */
+    void move(Subscription source, QueuedMessage message, Subscription target) {
+        uncount(source, message);
+        enqueue(target, message.moved(source.id()), 0);
+    }
+
+    /** Takes the message in a {@link Table#SCHEDULED} row. */
+    void takeScheduled(Subscription subscription, Row row) {
+        rows.delete(row.key());
+        subscription.counters.scheduled--;
+        saveCounters(subscription);
+    }
+
+    private void schedule(Subscription subscription, QueuedMessage message, long dueMs) {
+        rows.insert(
+                Table.SCHEDULED.key(subscription.id(), dueMs, message.order()),
+                message.writeTo(new RowWriter()));
+        subscription.counters.scheduled++;
+        saveCounters(subscription);
+        subscription.nextDueMs = Math.min(subscription.nextDueMs, dueMs);
+        timed.add(subscription);
+    }
+
+    private void uncount(Subscription subscription, QueuedMessage message) {
+        subscription.counters.depth--;
+        subscription.counters.bytes -= message.bytes();
+        saveCounters(subscription);
+    }
+
+    private void saveCounters(Subscription subscription) {
+        rows.put(Table.COUNTERS.key(subscription.id()), subscription.counters.toRow());
+    }
+
+    private static byte[] expiryKey(long subscription, QueuedMessage message) {
+        return Table.EXPIRY.key(subscription, message.expiresAtMs(), message.order());
+    }
+}

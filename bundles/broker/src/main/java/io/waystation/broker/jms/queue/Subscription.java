@@ -1,0 +1,78 @@
+package io.waystation.broker.jms.queue;
+
+import io.waystation.broker.jms.selector.Selector;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** A set of messages whose consumers compete: a queue, or one subscription to a topic. */
+public final class Subscription {
+    private final long id;
+    private final Destination destination;
+    private final SubscriptionSpec spec;
+    final Counters counters = new Counters();
+    final Map<Selector, Cursor> cursors = new LinkedHashMap<>();
+
+    /** No scheduled message is due before this time. */
+    long nextDueMs = Long.MAX_VALUE;
+
+    /** When to look for expired messages next. */
+    long nextExpiryMs = Long.MAX_VALUE;
+
+    int consumers;
+    private long delivering;
+    private long reservedMessages;
+    private long reservedBytes;
+
+    Subscription(long id, Destination destination, SubscriptionSpec spec) {
+        this.id = id;
+        this.destination = destination;
+        this.spec = spec;
+    }
+
+    public long id() {
+        return id;
+    }
+
+    public Destination destination() {
+        return destination;
+    }
+
+    public SubscriptionSpec spec() {
+        return spec;
+    }
+
+    public Counters counters() {
+        return counters;
+    }
+
+    public int consumers() {
+        return consumers;
+    }
+
+    /** Returns the number of messages held by connections and XA branches. */
+    public long delivering() {
+        return delivering;
+    }
+
+    public void addDelivering(int messages) {
+        delivering += messages;
+    }
+
+    /** Reserves quota for uncommitted sends, so that a commit cannot fail; negative to free it. */
+    public void reserve(long messages, long bytes) {
+        reservedMessages += messages;
+        reservedBytes += bytes;
+    }
+
+    /** Returns whether the quota allows further messages. */
+    public boolean hasRoomFor(long messages, long bytes) {
+        DestinationSettings settings = destination.settings;
+        return isWithin(counters.depth + reservedMessages + messages, settings.messagesMax())
+                && isWithin(counters.bytes + reservedBytes + bytes, settings.bytesMax());
+    }
+
+    private static boolean isWithin(long value, long limit) {
+        return limit == 0 || value <= limit;
+    }
+}

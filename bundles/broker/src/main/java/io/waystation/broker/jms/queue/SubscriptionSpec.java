@@ -1,0 +1,46 @@
+package io.waystation.broker.jms.queue;
+
+import io.waystation.broker.jms.selector.Selector;
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+import io.waystation.wire.jms.JmsFields;
+
+/**
+ * What a subscription was created with.
+ *
+ * @param owner the connection of an unshared non-durable subscription
+ */
+public record SubscriptionSpec(
+        Key key, boolean isShared, boolean isNoLocal, Selector selector, long owner) {
+    static final SubscriptionSpec QUEUE =
+            new SubscriptionSpec(
+                    new Key(true, "", ""), true, false, Selector.ALL, Destination.NO_OWNER);
+
+    /**
+     * Identifies a named subscription. Durable and non-durable ones have separate namespaces.
+     *
+     * @param clientId empty for none
+     * @param name empty for a queue's subscription and for an unshared non-durable one
+     */
+    public record Key(boolean isDurable, String clientId, String name) {}
+
+    static SubscriptionSpec read(Row row) {
+        return new SubscriptionSpec(
+                new Key(row.flag(), row.text(), row.text()),
+                row.flag(),
+                row.flag(),
+                Selector.parse(row.text()),
+                row.number());
+    }
+
+    RowWriter writeTo(RowWriter row) {
+        row.flag(key.isDurable).text(key.clientId).text(key.name);
+        return row.flag(isShared).flag(isNoLocal).text(selector.text()).number(owner);
+    }
+
+    /** Returns whether a message published by a connection belongs in this subscription. */
+    public boolean accepts(JmsFields envelope, long connection, String clientId) {
+        boolean isLocal = key.isDurable ? key.clientId.equals(clientId) : owner == connection;
+        return !(isNoLocal && isLocal) && selector.matches(envelope, 1);
+    }
+}

@@ -1,0 +1,43 @@
+package io.waystation.broker.jms.selector;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.regex.Pattern;
+
+/**
+ * A {@code LIKE} condition. The library's own translation backtracks exponentially in the number of
+ * {@code %} wildcards, which would stall the group; this one never revisits a matched segment.
+ */
+record LikeCondition(String identifier, Pattern pattern) {
+    static final int NO_ESCAPE = -1;
+
+    private static final int CHARS_MAX = 512;
+
+    static LikeCondition of(String identifier, String like, int escape) {
+        if (like.length() > CHARS_MAX) {
+            throw SelectorSource.invalid("a LIKE pattern exceeds " + CHARS_MAX + " characters");
+        }
+        StringBuilder regex = new StringBuilder("(?>");
+        int[] characters = like.codePoints().toArray();
+        for (int i = 0; i < characters.length; i++) {
+            boolean isEscaped = characters[i] == escape && i + 1 < characters.length;
+            int character = characters[isEscaped ? ++i : i];
+            if (!isEscaped && character == '%') {
+                regex.append(")(?>.*?");
+            } else if (!isEscaped && character == '_') {
+                regex.append('.');
+            } else {
+                regex.append("\\x{").append(Integer.toHexString(character)).append('}');
+            }
+        }
+        return new LikeCondition(identifier, Pattern.compile(regex + "\\z)", Pattern.DOTALL));
+    }
+
+    /** Returns null, meaning unknown, for a missing value. */
+    @Nullable Boolean evaluate(@Nullable Object value) {
+        if (value == null) {
+            return null;
+        }
+        return value instanceof String text && pattern.matcher(text).matches();
+    }
+}

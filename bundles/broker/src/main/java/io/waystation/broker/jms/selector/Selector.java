@@ -1,0 +1,132 @@
+package io.waystation.broker.jms.selector;
+
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsProtocol;
+
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.selector.filter.BooleanExpression;
+import org.apache.activemq.artemis.selector.filter.FilterException;
+import org.apache.activemq.artemis.selector.filter.Filterable;
+import org.apache.activemq.artemis.selector.impl.SelectorParser;
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.Objects;
+
+/** A parsed message selector. Immutable; equal to another with the same text. */
+public final class Selector {
+    /** Matches every message. */
+    public static final Selector ALL = new Selector("", null, Map.of());
+
+    private final String text;
+    private final @Nullable BooleanExpression expression;
+    private final Map<String, LikeCondition> likes;
+
+    private Selector(
+            String text, @Nullable BooleanExpression expression, Map<String, LikeCondition> likes) {
+        this.text = text;
+        this.expression = expression;
+        this.likes = likes;
+    }
+
+    /**
+     * Parses a selector; a blank one matches everything.
+     *
+     * @throws io.waystation.wire.WireException if it is invalid or exceeds a limit
+     */
+    public static Selector parse(String text) {
+        if (text.isBlank()) {
+            return ALL;
+        }
+        SelectorSource source = new SelectorSource(text);
+        try {
+            return new Selector(text, SelectorParser.parse(source.rewritten()), source.likes());
+        } catch (FilterException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw SelectorSource.invalid(
+                    String.valueOf(cause.getMessage()).lines().findFirst().orElse(""));
+        }
+    }
+
+    public String text() {
+        return text;
+    }
+
+    public boolean matchesAll() {
+        return expression == null;
+    }
+
+    /** Returns whether the selector is true, rather than false or unknown, for a message. */
+    public boolean matches(JmsFields envelope, int deliveryCount) {
+        try {
+            return expression == null
+                    || Boolean.TRUE.equals(
+                            expression.evaluate(new Values(envelope, deliveryCount)));
+        } catch (FilterException | RuntimeException e) {
+            // A type mismatch or a division by zero makes the result unknown.
+            return false;
+        }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Selector selector && text.equals(selector.text);
+    }
+
+    @Override
+    public int hashCode() {
+        return text.hashCode();
+    }
+
+    private final class Values implements Filterable {
+        private final JmsFields envelope;
+        private final int deliveryCount;
+
+        Values(JmsFields envelope, int deliveryCount) {
+            this.envelope = envelope;
+            this.deliveryCount = deliveryCount;
+        }
+
+        @Override
+        public @Nullable Object getProperty(SimpleString name) {
+            LikeCondition like = likes.get(name.toString());
+            return like == null ? value(name.toString()) : like.evaluate(value(like.identifier()));
+        }
+
+        private @Nullable Object value(String name) {
+            return switch (name) {
+                case "JMSDeliveryMode" ->
+                        envelope.is(JmsField.NON_PERSISTENT) ? "NON_PERSISTENT" : "PERSISTENT";
+                case "JMSPriority" -> envelope.get(JmsField.PRIORITY, JmsProtocol.DEFAULT_PRIORITY);
+                case "JMSMessageID" -> envelope.find(JmsField.MESSAGE_ID);
+                case "JMSTimestamp" -> envelope.get(JmsField.TIMESTAMP, 0L);
+                case "JMSExpiration" -> envelope.get(JmsField.EXPIRATION, 0L);
+                case "JMSCorrelationID" -> envelope.find(JmsField.CORRELATION_ID);
+                case "JMSType" -> envelope.find(JmsField.TYPE);
+                case "JMSRedelivered" -> deliveryCount > 1;
+                case "JMSXDeliveryCount" -> deliveryCount;
+                default -> property(name);
+            };
+        }
+
+        private @Nullable Object property(String name) {
+            var properties = envelope.find(JmsField.PROPERTIES);
+            Object value = properties == null ? null : properties.get(name);
+            // The library promotes these two only on the left side of a comparison.
+            return value instanceof Byte || value instanceof Short
+                    ? Integer.valueOf(((Number) value).intValue())
+                    : value;
+        }
+
+        @Override
+        public <T> @Nullable T getBodyAs(Class<T> type) {
+            return null;
+        }
+
+        @Override
+        public @Nullable Object getLocalConnectionId() {
+            return null;
+        }
+    }
+}

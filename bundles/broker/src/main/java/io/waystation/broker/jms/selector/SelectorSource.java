@@ -1,0 +1,112 @@
+package io.waystation.broker.jms.selector;
+
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsProtocol;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * Prepares a selector for the library: bounds its size and depth, rejects the extensions that JMS
+ * does not have, and replaces each {@code LIKE} with a variable for a {@link LikeCondition}.
+ */
+final class SelectorSource {
+    private static final int DEPTH_MAX = 64;
+    private static final int OPERATORS_MAX = 512;
+    private static final Pattern TOKEN =
+            Pattern.compile("(?:'[^']*+')++|\"[^\"]*+\"|\\p{javaJavaIdentifierPart}++|--|/\\*|\\S");
+
+    private final List<MatchResult> tokens;
+    private final String text;
+    private final Map<String, LikeCondition> likes = new HashMap<>();
+    private final StringBuilder rewritten = new StringBuilder();
+    private int copiedUpTo;
+
+    SelectorSource(String text) {
+        if (text.length() > JmsProtocol.SELECTOR_CHARS_MAX) {
+            throw invalid("it exceeds " + JmsProtocol.SELECTOR_CHARS_MAX + " characters");
+        }
+        this.text = text;
+        tokens = TOKEN.matcher(text).results().toList();
+        int depth = 0;
+        int operators = 0;
+        for (int i = 0; i < tokens.size(); i++) {
+            switch (token(i).toUpperCase(Locale.ROOT)) {
+                case "(" -> depth++;
+                case ")" -> depth--;
+                case "+", "-", "*", "/", "%", "=", "<", ">", "NOT", "IS" -> operators++;
+                case "LIKE" -> replaceLike(i);
+                case "XPATH", "XQUERY", "--", "/*", ":" ->
+                        throw invalid(token(i) + " is not supported");
+                default -> {}
+            }
+            if (depth > DEPTH_MAX || operators > OPERATORS_MAX) {
+                throw invalid(
+                        "it exceeds %d levels of parentheses or %d operators"
+                                .formatted(DEPTH_MAX, OPERATORS_MAX));
+            }
+        }
+        rewritten.append(text, copiedUpTo, text.length());
+    }
+
+    static WireException invalid(String reason) {
+        return JmsError.INVALID_SELECTOR.exception("Invalid message selector: " + reason);
+    }
+
+    String rewritten() {
+        return rewritten.toString();
+    }
+
+    /** Returns the conditions by the name of the variable that replaces them. */
+    Map<String, LikeCondition> likes() {
+        return Map.copyOf(likes);
+    }
+
+    private void replaceLike(int index) {
+        boolean isNegated = token(index - 1).equalsIgnoreCase("NOT");
+        boolean hasEscape = token(index + 2).equalsIgnoreCase("ESCAPE");
+        int first = index - (isNegated ? 2 : 1);
+        int escape = LikeCondition.NO_ESCAPE;
+        if (hasEscape) {
+            if (literal(index + 3).length() != 1) {
+                throw invalid("ESCAPE requires exactly one character");
+            }
+            escape = literal(index + 3).charAt(0);
+        }
+        String variable = "JMS_Waystation_like" + likes.size();
+        likes.put(variable, LikeCondition.of(identifier(first), literal(index + 1), escape));
+        rewritten.append(text, copiedUpTo, tokens.get(first).start());
+        rewritten.append('(').append(variable).append(isNegated ? "=FALSE)" : "=TRUE)");
+        copiedUpTo = tokens.get(index + (hasEscape ? 3 : 1)).end();
+    }
+
+    private String identifier(int index) {
+        String token = token(index);
+        if (token.length() > 2 && token.startsWith("\"")) {
+            return token.substring(1, token.length() - 1);
+        }
+        if (token.isEmpty()
+                || !Character.isJavaIdentifierStart(token.charAt(0))
+                || token.matches("(?i)NULL|TRUE|FALSE|NOT|AND|OR|BETWEEN|LIKE|IN|IS|ESCAPE")) {
+            throw invalid("LIKE must follow an identifier");
+        }
+        return token;
+    }
+
+    private String literal(int index) {
+        String token = token(index);
+        if (token.length() < 2 || !token.startsWith("'")) {
+            throw invalid("LIKE and ESCAPE require a string literal");
+        }
+        return token.substring(1, token.length() - 1).replace("''", "'");
+    }
+
+    private String token(int index) {
+        return index >= 0 && index < tokens.size() ? tokens.get(index).group() : "";
+    }
+}

@@ -1,0 +1,43 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.spi.access.ClientRights;
+import io.waystation.spi.access.Permission;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sender of a request.
+ *
+ * @param rights of the authenticated client user; null while access control is off
+ */
+public record Caller(@Nullable ClientRights rights) {
+    public static final Caller UNRESTRICTED = new Caller(null);
+
+    /**
+     * Checks the topic permission for a destination's name. Temporary destinations need none:
+     * anyone may reply to one, and only its connection may consume from it.
+     */
+    public void require(Permission needed, JmsAddress address) {
+        if (rights != null
+                && !rights.isAdministrator()
+                && !address.isTemporary()
+                && !rights.topics().of(address.name()).includes(needed)) {
+            throw JmsError.SECURITY.exception(
+                    "Client user %s lacks %s on %s".formatted(user(), needed, address));
+        }
+    }
+
+    String user() {
+        return rights == null ? "" : rights.accessKey();
+    }
+
+    /** Returns whether this caller may use a connection or XA branch that a user created. */
+    boolean mayActFor(String owner) {
+        return rights == null
+                || rights.isAdministrator()
+                || owner.isEmpty()
+                || owner.equals(user());
+    }
+}

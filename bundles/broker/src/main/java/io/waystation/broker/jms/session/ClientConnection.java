@@ -1,0 +1,69 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** A JMS connection, which outlives its sockets and its master. */
+public final class ClientConnection {
+    final long number;
+    final String id;
+    final String user;
+    long epoch = 1;
+    long attempt;
+    String clientId = "";
+
+    /** When the connection began to lose its resources; 0 while it has them. */
+    long lostAtMs;
+
+    long lastSequence;
+    final Map<Long, QueueConsumer> consumers = new LinkedHashMap<>();
+    final NavigableMap<Long, Delivery> deliveries = new TreeMap<>();
+    final Map<Long, Work> transactions = new LinkedHashMap<>();
+    final Map<Long, Uploads.Upload> uploads = new LinkedHashMap<>();
+
+    /** The last socket on this master; null if the client has not reconnected yet. */
+    @Nullable ClientLink link;
+
+    long deadlineNs;
+
+    /** Bytes of deliveries that wait for their commit. */
+    long unsentBytes;
+
+    ClientConnection(long number, String id, String user) {
+        this.number = number;
+        this.id = id;
+        this.user = user;
+    }
+
+    static ClientConnection read(Row row) {
+        ClientConnection connection = new ClientConnection(row.number(), row.text(), row.text());
+        connection.epoch = row.number();
+        connection.attempt = row.number();
+        connection.clientId = row.text();
+        connection.lostAtMs = row.number();
+        return connection;
+    }
+
+    RowWriter toRow() {
+        return new RowWriter()
+                .number(number)
+                .text(id)
+                .text(user)
+                .number(epoch)
+                .number(attempt)
+                .text(clientId)
+                .number(lostAtMs);
+    }
+
+    /** Returns whether this master saw the connection's socket close. */
+    boolean isDisconnected() {
+        return link != null && !link.isOpen();
+    }
+}

@@ -1,0 +1,262 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.queue.Browser;
+import io.waystation.broker.jms.queue.Destination;
+import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.store.Rows;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.spi.access.Permission;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** Executes the requests of JMS clients during one mastership. */
+public final class ClientRequests {
+    private final QueueStore store;
+    private final String resourceManager;
+    private final Browser browser;
+    private final Deliveries deliveries;
+    private final Dispatcher dispatcher;
+    private final Consumers consumers;
+    private final Uploads uploads;
+    private final Transactions transactions;
+    private final XaBranches branches;
+    private final RequestOutcomes outcomes;
+    private final Connections connections;
+
+    /**
+     * Loads the connections and what they hold. Call {@link #expire} before the first request.
+     *
+     * @param resourceManager the name by which XA tells brokers apart
+     * @param wakeUp requests another call of {@link Dispatcher#dispatch}
+     */
+    public ClientRequests(QueueStore store, String resourceManager, Runnable wakeUp) {
+        this.store = store;
+        this.resourceManager = resourceManager;
+        browser = new Browser(store);
+        deliveries = new Deliveries(store);
+        dispatcher = new Dispatcher(store, deliveries, wakeUp);
+        consumers = new Consumers(store, deliveries, dispatcher);
+        uploads = new Uploads(store);
+        transactions = new Transactions(store.rows(), new Publisher(store, uploads), deliveries);
+        branches = new XaBranches(store.rows(), transactions, store.clock());
+        outcomes = new RequestOutcomes(store.rows());
+        connections = new Connections(store.rows(), store.clock(), outcomes, this::release);
+        load(store.rows());
+    }
+
+    public Dispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    public XaBranches branches() {
+        return branches;
+    }
+
+    /** Applies the timeouts of connections and XA branches. */
+    public void expire() {
+        connections.expire();
+        branches.expire();
+    }
+
+    /** Makes all clients reconnect. */
+    public void closeLinks() {
+        connections.closeLinks();
+    }
+
+    /** Executes a request and passes on its response, now or during a later dispatch. */
+    public void execute(JmsRequest request, Consumer<JmsFields> response) {
+        if (request.operation() == JmsOperation.CONNECT) {
+            response.accept(connect(request));
+            return;
+        }
+        ClientConnection connection = connections.heardFrom(request.link());
+        if (connection == null) {
+            throw JmsError.RECONNECT.exception("The socket has no JMS connection");
+        }
+        JmsFields fields = request.fields();
+        switch (request.operation()) {
+            case FLOW ->
+                    consumers.flow(
+                            connection,
+                            request.caller(),
+                            fields,
+                            () -> response.accept(new JmsFields()));
+            case BROWSE -> response.accept(browser.page(browsedQueue(connection, request), fields));
+            case READ_CHUNK -> response.accept(readChunk(connection, request));
+            case XA_RECOVER -> response.accept(branches.recover(request.caller()));
+            default -> {
+                if (request.operation().isSequenced() && fields.has(JmsField.SEQUENCE)) {
+                    outcomes.runOnce(
+                            connection,
+                            fields.get(JmsField.SEQUENCE),
+                            () -> update(connection, request));
+                } else {
+                    update(connection, request);
+                }
+                response.accept(new JmsFields());
+            }
+        }
+    }
+
+    private void update(ClientConnection connection, JmsRequest request) {
+        Caller caller = request.caller();
+        JmsFields fields = request.fields();
+        switch (request.operation()) {
+            case HEARTBEAT -> {}
+            case DISCONNECT -> connections.disconnect(connection);
+            case SET_CLIENT_ID ->
+                    connections.setClientId(connection, fields.get(JmsField.CLIENT_ID));
+            case CREATE_DESTINATION -> create(connection, caller, fields.get(JmsField.DESTINATION));
+            case DELETE_DESTINATION ->
+                    deleteTemporary(connection, fields.get(JmsField.DESTINATION));
+            case SEND -> transactions.send(connection, caller, fields);
+            case WRITE_CHUNK ->
+                    uploads.write(
+                            connection, fields.get(JmsField.UPLOAD), fields.find(JmsField.BODY));
+            case OPEN_CONSUMER -> consumers.open(connection, caller, fields);
+            case CLOSE_CONSUMER -> {
+                consumers.recall(connection, fields);
+                consumers.close(connection, fields.get(JmsField.CONSUMER));
+            }
+            case RECALL -> consumers.recall(connection, fields);
+            case ACKNOWLEDGE ->
+                    deliveries.acknowledge(connection, fields.get(JmsField.DELIVERY_IDS));
+            case COMMIT -> transactions.commit(connection, caller, fields);
+            case ROLLBACK -> transactions.rollback(connection, fields);
+            case UNSUBSCRIBE ->
+                    consumers.unsubscribe(connection, caller, fields.get(JmsField.NAME));
+            case XA_START -> branches.start(connection, caller, fields);
+            case XA_END -> branches.end(connection, caller, fields);
+            case XA_PREPARE -> branches.prepare(caller, fields);
+            case XA_COMMIT -> branches.commit(caller, fields);
+            case XA_ROLLBACK -> branches.rollback(caller, fields);
+            case XA_FORGET -> branches.forget(caller, fields);
+            default ->
+                    throw JmsError.UNSUPPORTED.exception(
+                            request.operation() + " is not a client request");
+        }
+    }
+
+    private JmsFields connect(JmsRequest request) {
+        ClientConnection connection =
+                connections.connect(request.link(), request.caller(), request.fields());
+        connection.consumers.values().forEach(QueueConsumer::revokeCredit);
+        deliveries.releaseAfter(
+                connection,
+                connection.deliveries,
+                request.fields().get(JmsField.LAST_DELIVERY, 0L));
+        return new JmsFields()
+                .with(JmsField.EPOCH, connection.epoch)
+                .with(JmsField.NAME, resourceManager);
+    }
+
+    private void create(ClientConnection connection, Caller caller, JmsAddress address) {
+        if (address.isTemporary()) {
+            Consumers.requireAccess(connection, store.catalog().ensure(address, connection.number));
+        } else if (store.catalog().find(address) == null) {
+            caller.require(Permission.PUB, address);
+            store.catalog().use(address);
+        }
+    }
+
+    private void deleteTemporary(ClientConnection connection, JmsAddress address) {
+        if (!address.isTemporary()) {
+            throw JmsError.INVALID_DESTINATION.exception("The " + address + " is not temporary");
+        }
+        Destination destination = store.catalog().find(address);
+        if (destination != null) {
+            Consumers.requireAccess(connection, destination);
+            store.catalog().delete(destination);
+        }
+    }
+
+    private Subscription browsedQueue(ClientConnection connection, JmsRequest request) {
+        JmsAddress address = request.fields().get(JmsField.DESTINATION);
+        request.caller().require(Permission.SUB, address);
+        Destination destination = store.catalog().use(address);
+        Consumers.requireAccess(connection, destination);
+        return destination.queue();
+    }
+
+    private JmsFields readChunk(ClientConnection connection, JmsRequest request) {
+        JmsFields fields = request.fields();
+        int index = fields.get(JmsField.INDEX);
+        if (!fields.has(JmsField.DELIVERY_ID)) {
+            return browser.chunk(
+                    browser.at(browsedQueue(connection, request), fields.get(JmsField.CURSOR)),
+                    index);
+        }
+        Delivery delivery = connection.deliveries.get(fields.get(JmsField.DELIVERY_ID));
+        return browser.chunk(delivery == null ? null : delivery.message(), index);
+    }
+
+    private void release(ClientConnection connection, boolean isLost) {
+        releaseEach(connection.consumers.keySet(), number -> consumers.close(connection, number));
+        releaseEach(
+                connection.transactions.keySet(),
+                number -> transactions.discard(connection, number));
+        releaseEach(connection.uploads.keySet(), number -> uploads.discard(connection, number));
+        releaseEach(store.catalog().ownedBy(connection.number), store.catalog()::delete);
+        deliveries.releaseAll(connection);
+        if (isLost) {
+            branches.abortAll(connection);
+        }
+    }
+
+    private <T> void releaseEach(Collection<T> resources, Consumer<T> release) {
+        for (T resource : List.copyOf(resources)) {
+            release.accept(resource);
+            store.rows().checkpoint();
+        }
+    }
+
+    private void load(Rows rows) {
+        Map<Long, ClientConnection> byNumber = new HashMap<>();
+        Map<Long, Work> works = new HashMap<>();
+        rows.forEach(
+                Table.CONNECTION.key(),
+                row -> {
+                    ClientConnection connection = connections.load(row);
+                    byNumber.put(connection.number, connection);
+                });
+        rows.forEach(
+                Table.CONSUMER.key(), row -> consumers.load(owner(byNumber, row.keyPart(0)), row));
+        rows.forEach(Table.UPLOAD.key(), row -> uploads.load(owner(byNumber, row.keyPart(0)), row));
+        rows.forEach(Table.BRANCH.key(), row -> works.put(row.keyPart(0), branches.load(row)));
+        rows.forEach(
+                Table.TRANSACTION.key(),
+                row -> {
+                    Work work = new Work(row.keyPart(0));
+                    works.put(work.id, work);
+                    owner(byNumber, row.number()).transactions.put(row.number(), work);
+                });
+        rows.forEach(
+                Table.STAGED.key(),
+                row -> transactions.loadStaged(owner(works, row.keyPart(0)), row));
+        rows.forEach(
+                Table.DELIVERY.key(),
+                row -> {
+                    long holder = row.number();
+                    Delivery delivery = Delivery.read(row);
+                    deliveries.register(delivery, byNumber.get(holder));
+                    if (!byNumber.containsKey(holder)) {
+                        owner(works, holder).acknowledgements.add(delivery);
+                    }
+                });
+    }
+
+    private static <T> T owner(Map<Long, T> owners, long id) {
+        return Objects.requireNonNull(owners.get(id), "The owner of a JMS row is missing");
+    }
+}

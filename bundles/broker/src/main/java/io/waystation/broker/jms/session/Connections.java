@@ -1,0 +1,221 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.queue.Limit;
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+import io.waystation.broker.jms.store.Rows;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsProtocol;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** The lifecycle of connections: attachment to sockets, client ids, timeouts and loss. */
+final class Connections {
+    private static final int ID_CHARS_MAX = 64;
+    private static final int FORGET_SLICE = 256;
+    private static final long FORGET_INTERVAL_MS = 1_000;
+
+    private final Rows rows;
+    private final NodeClock clock;
+    private final RequestOutcomes outcomes;
+    private final Resources resources;
+    private final Map<String, ClientConnection> byId = new LinkedHashMap<>();
+    private final Map<String, ClientConnection> byClientId = new HashMap<>();
+    private final Map<ClientLink, ClientConnection> byLink = new HashMap<>();
+    private long nextForgetMs;
+
+    /** Frees what a connection holds. Must be idempotent, since a failover can interrupt it. */
+    interface Resources {
+        void release(ClientConnection connection, boolean isLost);
+    }
+
+    Connections(Rows rows, NodeClock clock, RequestOutcomes outcomes, Resources resources) {
+        this.rows = rows;
+        this.clock = clock;
+        this.outcomes = outcomes;
+        this.resources = resources;
+    }
+
+    ClientConnection load(Row row) {
+        ClientConnection connection = ClientConnection.read(row);
+        outcomes.load(connection);
+        connection.deadlineNs = deadlineNs(JmsProtocol.FAILOVER_GRACE_MS);
+        byId.put(connection.id, connection);
+        if (!connection.clientId.isEmpty()) {
+            byClientId.put(connection.clientId, connection);
+        }
+        return connection;
+    }
+
+    /** Returns the connection on a socket, or null, and notes that it is alive. */
+    @Nullable ClientConnection heardFrom(ClientLink link) {
+        ClientConnection connection = byLink.get(link);
+        if (connection != null) {
+            connection.deadlineNs = deadlineNs(JmsProtocol.HEARTBEAT_TIMEOUT_MS);
+        }
+        return connection;
+    }
+
+    ClientConnection connect(ClientLink link, Caller caller, JmsFields request) {
+        long attempt = request.get(JmsField.ATTEMPT);
+        if (byLink.containsKey(link)) {
+            throw JmsError.ILLEGAL_STATE.exception("The socket already has a connection");
+        }
+        ClientConnection connection = findOrCreate(caller, request);
+        if (!caller.mayActFor(connection.user)) {
+            throw JmsError.SECURITY.exception("The connection belongs to another client user");
+        }
+        if (attempt < connection.attempt) {
+            throw JmsError.RECONNECT.exception("The connection has moved to a newer socket");
+        }
+        if (connection.lostAtMs != 0) {
+            rows.delete(Table.LOST_CONNECTION.key(connection.id));
+            rows.delete(Table.LOST_BY_TIME.key(connection.lostAtMs, connection.number));
+            connection.lostAtMs = 0;
+        }
+        closeLink(connection);
+        connection.link = link;
+        connection.attempt = attempt;
+        connection.deadlineNs = deadlineNs(JmsProtocol.HEARTBEAT_TIMEOUT_MS);
+        byId.put(connection.id, connection);
+        byLink.put(link, connection);
+        save(connection);
+        return connection;
+    }
+
+    void setClientId(ClientConnection connection, String clientId) {
+        if (!JmsAddress.isValidName(clientId)) {
+            throw JmsError.INVALID_CLIENT_ID.exception(
+                    "A client id must have 1 to 255 characters and no control characters");
+        }
+        if (clientId.equals(connection.clientId)) {
+            return;
+        }
+        if (!connection.clientId.isEmpty()) {
+            throw JmsError.ILLEGAL_STATE.exception("The connection already has a client id");
+        }
+        ClientConnection holder = byClientId.get(clientId);
+        if (holder != null) {
+            if (!holder.isDisconnected()) {
+                throw JmsError.INVALID_CLIENT_ID.exception(
+                        "Client id " + clientId + " is in use by another connection");
+            }
+            // A restarted application need not wait for its predecessor's grace period.
+            lose(holder);
+        }
+        connection.clientId = clientId;
+        byClientId.put(clientId, connection);
+        save(connection);
+    }
+
+    void disconnect(ClientConnection connection) {
+        byLink.remove(connection.link);
+        end(connection, false);
+        outcomes.forget(connection.number);
+    }
+
+    /** Ends the connections that have timed out or that the previous master was ending. */
+    void expire() {
+        long nowNs = clock.monotonicNs();
+        for (ClientConnection connection : List.copyOf(byId.values())) {
+            if (connection.isDisconnected() && byLink.remove(connection.link) != null) {
+                connection.deadlineNs = deadlineNs(JmsProtocol.RECONNECT_GRACE_MS);
+            }
+            if (connection.lostAtMs != 0 || nowNs - connection.deadlineNs >= 0) {
+                lose(connection);
+            }
+        }
+        if (clock.wallMs() >= nextForgetMs) {
+            nextForgetMs = clock.wallMs() + FORGET_INTERVAL_MS;
+            forgetLostBefore(clock.wallMs() - JmsProtocol.OUTCOME_RETENTION_MS);
+        }
+    }
+
+    void closeLinks() {
+        byId.values().forEach(this::closeLink);
+    }
+
+    private ClientConnection findOrCreate(Caller caller, JmsFields request) {
+        String id = request.get(JmsField.CONNECTION);
+        if (id.isEmpty() || id.length() > ID_CHARS_MAX) {
+            throw JmsError.INVALID_REQUEST.exception(
+                    "A connection id must have 1 to 64 characters");
+        }
+        ClientConnection connection = byId.get(id);
+        if (connection != null) {
+            return connection;
+        }
+        Limit.CONNECTIONS.check(byId.size() + 1L);
+        Row lost = rows.get(Table.LOST_CONNECTION.key(id));
+        if (lost != null) {
+            connection = ClientConnection.read(lost);
+            outcomes.load(connection);
+            return connection;
+        }
+        if (request.get(JmsField.EPOCH, 0L) != 0) {
+            throw JmsError.CONNECTION_UNKNOWN.exception(
+                    "The broker no longer knows this connection");
+        }
+        return new ClientConnection(rows.nextId(), id, caller.user());
+    }
+
+    /** Frees a connection's resources but remembers its outcomes, in case the client returns. */
+    private void lose(ClientConnection connection) {
+        closeLink(connection);
+        end(connection, true);
+        connection.epoch++;
+        connection.clientId = "";
+        rows.put(Table.LOST_CONNECTION.key(connection.id), connection.toRow());
+        rows.put(
+                Table.LOST_BY_TIME.key(connection.lostAtMs, connection.number),
+                new RowWriter().text(connection.id));
+        rows.checkpoint();
+    }
+
+    private void end(ClientConnection connection, boolean isLost) {
+        // Releasing may take several log entries; this mark makes the next master finish it.
+        connection.lostAtMs = Math.max(1, clock.wallMs());
+        save(connection);
+        resources.release(connection, isLost);
+        rows.delete(Table.CONNECTION.key(connection.id));
+        byId.remove(connection.id);
+        byClientId.remove(connection.clientId);
+    }
+
+    private void forgetLostBefore(long timeMs) {
+        for (Row row : rows.first(Table.LOST_BY_TIME.key(), FORGET_SLICE)) {
+            if (row.keyPart(0) < timeMs) {
+                rows.delete(row.key());
+                rows.delete(Table.LOST_CONNECTION.key(row.text()));
+                outcomes.forget(row.keyPart(1));
+                rows.checkpoint();
+            }
+        }
+    }
+
+    private void closeLink(ClientConnection connection) {
+        if (connection.link != null) {
+            byLink.remove(connection.link);
+            connection.link.close();
+        }
+    }
+
+    private void save(ClientConnection connection) {
+        rows.put(Table.CONNECTION.key(connection.id), connection.toRow());
+    }
+
+    private long deadlineNs(long timeoutMs) {
+        return clock.monotonicNs() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    }
+}

@@ -1,0 +1,168 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.queue.QueuedMessage;
+import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.wire.jms.JmsError;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+
+/** Records which connection holds which message, and ends deliveries. */
+final class Deliveries {
+    private static final int CONNECTION_MAX = 100_000;
+    private static final int TOTAL_MAX = 250_000;
+
+    private final QueueStore store;
+    private final MessageGroups groups = new MessageGroups();
+    private int total;
+
+    /** How a delivery ends. */
+    enum Outcome {
+        ACKNOWLEDGED,
+        /** The application has not seen the message. */
+        UNSEEN,
+        /** The application may have seen it, but it was probably only prefetched. */
+        POSSIBLY_SEEN,
+        FAILED
+    }
+
+    Deliveries(QueueStore store) {
+        this.store = store;
+    }
+
+    /** Returns whether memory allows another delivery. A consumer can always hold one. */
+    boolean hasRoomFor(QueueConsumer consumer) {
+        return consumer.connection.deliveries.size() < CONNECTION_MAX
+                && (total < TOTAL_MAX || consumer.deliveries.isEmpty());
+    }
+
+    /** Returns the first message in the consumer's window that no other consumer's group claims. */
+    @Nullable QueuedMessage nextFor(QueueConsumer consumer) {
+        return consumer.cursor.first(message -> groups.allows(consumer, message));
+    }
+
+    Delivery acquire(QueueConsumer consumer, QueuedMessage message) {
+        store.queues().take(consumer.subscription(), message);
+        Delivery delivery =
+                new Delivery(
+                        store.rows().nextId(),
+                        consumer.number,
+                        consumer.subscription().id(),
+                        message);
+        store.rows()
+                .insert(
+                        Table.DELIVERY.key(delivery.id()),
+                        delivery.toRow(consumer.connection.number));
+        register(delivery, consumer.connection);
+        return delivery;
+    }
+
+    /**
+     * Indexes a stored delivery.
+     *
+     * @param connection null if an XA branch holds it
+     */
+    void register(Delivery delivery, @Nullable ClientConnection connection) {
+        QueueConsumer consumer = null;
+        if (connection != null) {
+            connection.deliveries.put(delivery.id(), delivery);
+            consumer = connection.consumers.get(delivery.consumer());
+        }
+        if (consumer != null) {
+            consumer.deliveries.put(delivery.id(), delivery);
+        }
+        groups.acquired(delivery, consumer);
+        total++;
+        Subscription subscription = store.catalog().subscription(delivery.subscription());
+        if (subscription != null) {
+            subscription.addDelivering(1);
+        }
+    }
+
+    /** Takes deliveries away from a connection, skipping those that it does not hold. */
+    List<Delivery> detach(ClientConnection connection, long... ids) {
+        List<Delivery> detached = new ArrayList<>(ids.length);
+        for (long id : ids) {
+            Delivery delivery = connection.deliveries.remove(id);
+            if (delivery != null) {
+                detached.add(delivery);
+                QueueConsumer consumer = connection.consumers.get(delivery.consumer());
+                if (consumer != null) {
+                    consumer.deliveries.remove(id);
+                }
+            }
+        }
+        return detached;
+    }
+
+    void acknowledge(ClientConnection connection, long[] ids) {
+        List<Delivery> held = detach(connection, ids);
+        held.forEach(delivery -> end(delivery, Outcome.ACKNOWLEDGED));
+        if (held.size() < ids.length) {
+            throw JmsError.ILLEGAL_STATE.exception(
+                    "The connection no longer holds an acknowledged message; it may be"
+                            + " redelivered");
+        }
+    }
+
+    /** Returns deliveries to their subscriptions, not necessarily in one log entry. */
+    void release(ClientConnection connection, Outcome outcome, long... ids) {
+        for (Delivery delivery : detach(connection, ids)) {
+            end(delivery, outcome);
+            store.rows().checkpoint();
+        }
+    }
+
+    /** Returns, uncounted, those of the given deliveries that follow the last one kept. */
+    void releaseAfter(
+            ClientConnection connection, NavigableMap<Long, Delivery> held, long lastKept) {
+        release(
+                connection,
+                Outcome.UNSEEN,
+                held.tailMap(lastKept, false).values().stream().mapToLong(Delivery::id).toArray());
+    }
+
+    /**
+     * Returns all deliveries of a connection that has ended. Only each consumer's oldest one can be
+     * dead-lettered, so that a message that crashes its consumer does not take the prefetch along.
+     */
+    void releaseAll(ClientConnection connection) {
+        Set<Long> consumers = new HashSet<>();
+        for (Delivery delivery : List.copyOf(connection.deliveries.values())) {
+            release(
+                    connection,
+                    consumers.add(delivery.consumer()) ? Outcome.FAILED : Outcome.POSSIBLY_SEEN,
+                    delivery.id());
+        }
+    }
+
+    /** Ends a delivery that no connection holds any more. */
+    void end(Delivery delivery, Outcome outcome) {
+        store.rows().delete(Table.DELIVERY.key(delivery.id()));
+        total--;
+        boolean freesGroup = groups.ended(delivery);
+        QueuedMessage message = delivery.message();
+        Subscription subscription = store.catalog().subscription(delivery.subscription());
+        if (subscription == null) {
+            store.payloads().release(message.payload());
+            return;
+        }
+        subscription.addDelivering(-1);
+        switch (outcome) {
+            case ACKNOWLEDGED -> store.queues().remove(subscription, message);
+            case UNSEEN -> store.queues().makeAvailable(subscription, message);
+            case POSSIBLY_SEEN -> store.queues().redeliver(subscription, message, false);
+            case FAILED -> store.queues().redeliver(subscription, message, true);
+        }
+        if (freesGroup) {
+            store.queues().markReady(subscription);
+        }
+    }
+}

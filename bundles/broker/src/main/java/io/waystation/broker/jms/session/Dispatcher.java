@@ -1,0 +1,176 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.queue.QueuedMessage;
+import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.queue.WorkBudget;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Assigns available messages to consumers with credit, round robin. A delivery is pushed only after
+ * it is committed, so a new master knows every message that an application may have seen.
+ */
+public final class Dispatcher {
+    private static final int CONNECTION_UNSENT_BYTES_MAX = 2 << 20;
+    private static final int UNSENT_BYTES_MAX = 16 << 20;
+
+    private final QueueStore store;
+    private final Deliveries deliveries;
+
+    /** Consumers that have been granted credit, the least recently served first. */
+    private final Map<Subscription, Set<QueueConsumer>> waiting = new HashMap<>();
+
+    private final Set<Subscription> throttled = new LinkedHashSet<>();
+    private final Map<ClientConnection, List<JmsFields>> pushes = new LinkedHashMap<>();
+    private final List<QueueConsumer> satisfied = new ArrayList<>();
+    private final Runnable wakeUp;
+    private long unsentBytes;
+
+    Dispatcher(QueueStore store, Deliveries deliveries, Runnable wakeUp) {
+        this.store = store;
+        this.deliveries = deliveries;
+        this.wakeUp = wakeUp;
+    }
+
+    void add(QueueConsumer consumer) {
+        waiting.computeIfAbsent(consumer.subscription(), key -> new LinkedHashSet<>())
+                .add(consumer);
+        store.queues().markReady(consumer.subscription());
+    }
+
+    void remove(QueueConsumer consumer) {
+        Set<QueueConsumer> consumers = waiting.get(consumer.subscription());
+        if (consumers != null && consumers.remove(consumer) && consumers.isEmpty()) {
+            waiting.remove(consumer.subscription());
+        }
+    }
+
+    /** Retries the subscriptions whose consumers were too slow. */
+    public void resumeThrottled() {
+        throttled.forEach(store.queues()::markReady);
+        throttled.clear();
+    }
+
+    /** Does one slice of dispatching, and requests another turn if work remains. */
+    public void dispatch() {
+        WorkBudget budget = new WorkBudget();
+        while (store.queues().hasReady() && !budget.isSpent()) {
+            serve(store.queues().nextReady(), budget);
+        }
+        pushes.forEach(this::pushAfterCommit);
+        pushes.clear();
+        satisfied.forEach(QueueConsumer::completeFlow);
+        satisfied.clear();
+        if (store.queues().hasReady()) {
+            wakeUp.run();
+        }
+    }
+
+    private void serve(Subscription subscription, WorkBudget budget) {
+        Set<QueueConsumer> consumers = waiting.get(subscription);
+        if (consumers == null) {
+            return;
+        }
+        Deque<QueueConsumer> round = new ArrayDeque<>(consumers);
+        boolean hasProgressed = false;
+        while (!round.isEmpty() && !budget.isSpent()) {
+            QueueConsumer consumer = round.removeFirst();
+            if (isReceptive(consumer) && step(consumer, budget)) {
+                round.addLast(consumer);
+                consumers.remove(consumer);
+                consumers.add(consumer);
+                hasProgressed = true;
+            }
+        }
+        // One consumer's progress can uncover messages of another consumer's groups.
+        if (hasProgressed) {
+            store.queues().markReady(subscription);
+        }
+    }
+
+    private boolean isReceptive(QueueConsumer consumer) {
+        ClientLink link = consumer.connection.link;
+        if (!consumer.hasCredit() || link == null || !link.isOpen()) {
+            remove(consumer);
+            satisfied.add(consumer);
+            return false;
+        }
+        if (!deliveries.hasRoomFor(consumer)) {
+            satisfied.add(consumer);
+        } else if (link.isWritable()
+                && consumer.connection.unsentBytes < CONNECTION_UNSENT_BYTES_MAX
+                && unsentBytes < UNSENT_BYTES_MAX) {
+            return true;
+        }
+        throttled.add(consumer.subscription());
+        return false;
+    }
+
+    /** Delivers or expires one message or scans for more; returns false if there is none. */
+    private boolean step(QueueConsumer consumer, WorkBudget budget) {
+        QueuedMessage message = deliveries.nextFor(consumer);
+        if (message == null) {
+            boolean hasScanned = store.cursors().advance(consumer.cursor, budget);
+            if (!hasScanned) {
+                satisfied.add(consumer);
+            }
+            return hasScanned;
+        }
+        if (message.isExpired(store.clock().wallMs())) {
+            store.queues().expire(consumer.subscription(), message);
+            budget.spend(0);
+        } else {
+            budget.spend(deliver(consumer, message));
+        }
+        return true;
+    }
+
+    /** Returns the number of bytes delivered. */
+    private int deliver(QueueConsumer consumer, QueuedMessage message) {
+        byte[] envelope = store.payloads().read(message.payload());
+        if (envelope == null) {
+            consumer.cursor.skip(message);
+            return 0;
+        }
+        JmsFields item =
+                new JmsFields()
+                        .with(JmsField.CONSUMER, consumer.number)
+                        .with(JmsField.DELIVERY_ID, deliveries.acquire(consumer, message).id())
+                        .with(JmsField.DELIVERY_COUNT, message.deliveryCount())
+                        .with(JmsField.EXPIRATION, message.expiresAtMs())
+                        .with(JmsField.MESSAGE, envelope);
+        pushes.computeIfAbsent(consumer.connection, key -> new ArrayList<>()).add(item);
+        consumer.charge(envelope.length);
+        consumer.connection.unsentBytes += envelope.length;
+        unsentBytes += envelope.length;
+        return envelope.length;
+    }
+
+    private void pushAfterCommit(ClientConnection connection, List<JmsFields> items) {
+        ClientLink link = Objects.requireNonNull(connection.link);
+        long bytes = items.stream().mapToLong(item -> item.get(JmsField.MESSAGE).length).sum();
+        store.rows()
+                .afterCommit(
+                        () -> {
+                            link.deliver(new JmsFields().with(JmsField.ITEMS, items));
+                            connection.unsentBytes -= bytes;
+                            unsentBytes -= bytes;
+                            if (!throttled.isEmpty()) {
+                                resumeThrottled();
+                                wakeUp.run();
+                            }
+                        });
+    }
+}

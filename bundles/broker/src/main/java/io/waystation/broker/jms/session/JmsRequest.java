@@ -1,0 +1,8 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+
+/** A decoded and authenticated request. */
+public record JmsRequest(
+        ClientLink link, Caller caller, JmsOperation operation, JmsFields fields) {}

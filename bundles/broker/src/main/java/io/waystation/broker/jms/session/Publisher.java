@@ -1,0 +1,190 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.queue.QueuedMessage;
+import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.spi.access.Permission;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsProtocol;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
+/** Validates, routes and stores sent messages, and later makes them visible or discards them. */
+final class Publisher {
+    private final QueueStore store;
+    private final Uploads uploads;
+
+    /** A validated message and the subscriptions that accept it. */
+    private record Plan(JmsFields envelope, int bytes, List<Subscription> targets) {}
+
+    private record Demand(long messages, long bytes) {
+        Demand plus(Demand other) {
+            return new Demand(messages + other.messages, bytes + other.bytes);
+        }
+    }
+
+    Publisher(QueueStore store, Uploads uploads) {
+        this.store = store;
+        this.uploads = uploads;
+    }
+
+    /**
+     * Stores all messages of a request, or none.
+     *
+     * @param checkWeight throws if the caller cannot take messages of this total weight
+     */
+    List<RoutedMessage> route(
+            ClientConnection sender, Caller caller, JmsFields request, LongConsumer checkWeight) {
+        List<byte[]> messages = request.get(JmsField.MESSAGES, List.of());
+        List<Plan> plans = new ArrayList<>(messages.size());
+        Set<Long> usedUploads = new HashSet<>();
+        long weight = 0;
+        for (byte[] encoded : messages) {
+            JmsFields envelope = decode(encoded);
+            int bytes = encoded.length + uploadedBytes(sender, envelope, usedUploads);
+            Plan plan = new Plan(envelope, bytes, targets(sender, caller, envelope));
+            weight += Math.max(1, plan.targets.size());
+            checkWeight.accept(weight);
+            store.payloads().requireRoom(encoded.length);
+            plans.add(plan);
+        }
+        checkQuotas(plans);
+        List<RoutedMessage> routed = new ArrayList<>(plans.size());
+        for (int i = 0; i < plans.size(); i++) {
+            routed.add(write(sender, plans.get(i), messages.get(i)));
+        }
+        return routed;
+    }
+
+    /** Reserves the quota of a routed message. */
+    void reserve(RoutedMessage routed) {
+        for (long id : routed.subscriptions()) {
+            Subscription subscription = store.catalog().subscription(id);
+            if (subscription != null) {
+                subscription.reserve(1, routed.message().bytes());
+            }
+        }
+    }
+
+    /** Enqueues a routed message, or discards it. Never fails. */
+    void complete(RoutedMessage routed, boolean isCommitted) {
+        for (long id : routed.subscriptions()) {
+            Subscription subscription = store.catalog().subscription(id);
+            if (subscription != null) {
+                subscription.reserve(-1, -routed.message().bytes());
+            }
+            if (subscription != null && isCommitted) {
+                store.queues().enqueue(subscription, routed.message(), routed.dueMs());
+            } else {
+                store.payloads().release(routed.message().payload());
+            }
+        }
+    }
+
+    private static JmsFields decode(byte[] encoded) {
+        JmsFields envelope = JmsFields.decode(encoded);
+        byte[] body = envelope.find(JmsField.BODY);
+        int bodyBytes = body == null ? 0 : body.length;
+        if (bodyBytes > JmsProtocol.CHUNK_BYTES_MAX
+                || encoded.length - bodyBytes > JmsProtocol.HEADER_BYTES_MAX) {
+            throw JmsError.LIMIT_EXCEEDED.exception(
+                    "An envelope may have 256 KiB of headers and properties and 1 MiB of body");
+        }
+        int priority = envelope.get(JmsField.PRIORITY, JmsProtocol.DEFAULT_PRIORITY);
+        if (priority < 0 || priority > QueuedMessage.PRIORITY_MAX) {
+            throw JmsError.INVALID_REQUEST.exception(
+                    "Priority " + priority + " is not between 0 and 9");
+        }
+        if (envelope.get(JmsField.EXPIRATION, 0L) < 0
+                || envelope.get(JmsField.DELIVERY_TIME, 0L) < 0) {
+            throw JmsError.INVALID_REQUEST.exception(
+                    "Expiration and delivery time must not be negative");
+        }
+        return envelope;
+    }
+
+    private static int uploadedBytes(ClientConnection sender, JmsFields envelope, Set<Long> used) {
+        if (!envelope.has(JmsField.UPLOAD) && !envelope.has(JmsField.BODY_LENGTH)) {
+            return 0;
+        }
+        long number = envelope.get(JmsField.UPLOAD);
+        Uploads.Upload upload = sender.uploads.get(number);
+        if (upload == null
+                || upload.bytes != envelope.get(JmsField.BODY_LENGTH)
+                || !used.add(number)) {
+            throw JmsError.ILLEGAL_STATE.exception(
+                    "The body of a large message is incomplete; send the message again");
+        }
+        return upload.bytes;
+    }
+
+    private List<Subscription> targets(ClientConnection sender, Caller caller, JmsFields envelope) {
+        JmsAddress address = envelope.get(JmsField.DESTINATION);
+        caller.require(Permission.PUB, address);
+        List<Subscription> targets = new ArrayList<>(1);
+        for (Subscription subscription : store.catalog().use(address).subscriptions()) {
+            if (subscription.spec().accepts(envelope, sender.number, sender.clientId)) {
+                targets.add(subscription);
+            }
+        }
+        return targets;
+    }
+
+    private static void checkQuotas(List<Plan> plans) {
+        Map<Subscription, Demand> demands = new HashMap<>();
+        for (Plan plan : plans) {
+            for (Subscription target : plan.targets) {
+                Demand demand = demands.merge(target, new Demand(1, plan.bytes), Demand::plus);
+                if (!target.hasRoomFor(demand.messages, demand.bytes)) {
+                    throw JmsError.FULL.exception(
+                            "The %s is full (%d messages, %d bytes); consume messages or raise its quota"
+                                    .formatted(
+                                            target.destination().address(),
+                                            target.counters().depth(),
+                                            target.counters().bytes()));
+                }
+            }
+        }
+    }
+
+    private RoutedMessage write(ClientConnection sender, Plan plan, byte[] encoded) {
+        JmsFields envelope = plan.envelope;
+        Long upload = envelope.find(JmsField.UPLOAD);
+        List<Long> chunks = upload == null ? List.of() : uploads.take(sender, upload);
+        long payload = 0;
+        if (plan.targets.isEmpty()) {
+            chunks.forEach(store.payloads()::release);
+        } else {
+            payload = store.payloads().add(encoded, plan.targets.size(), chunks);
+        }
+        long order =
+                QueuedMessage.orderOf(
+                        envelope.get(JmsField.PRIORITY, JmsProtocol.DEFAULT_PRIORITY));
+        QueuedMessage message =
+                new QueuedMessage(
+                        order,
+                        payload,
+                        plan.bytes,
+                        envelope.get(JmsField.EXPIRATION, 0L),
+                        0,
+                        MessageGroups.of(envelope),
+                        0);
+        RoutedMessage routed =
+                new RoutedMessage(
+                        store.rows().nextId(),
+                        message,
+                        envelope.get(JmsField.DELIVERY_TIME, 0L),
+                        plan.targets.stream().map(Subscription::id).toList());
+        reserve(routed);
+        return routed;
+    }
+}

@@ -1,0 +1,76 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+import io.waystation.broker.jms.store.Rows;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsProtocol;
+
+/**
+ * Makes sequenced requests take effect once. Requests run in order, so the highest sequence and the
+ * recent failures are enough to repeat any response.
+ */
+final class RequestOutcomes {
+    private static final int PRUNE_INTERVAL = 1024;
+
+    private final Rows rows;
+
+    RequestOutcomes(Rows rows) {
+        this.rows = rows;
+    }
+
+    void load(ClientConnection connection) {
+        Row row = rows.get(Table.SEQUENCE.key(connection.number));
+        connection.lastSequence = row == null ? 0 : row.number();
+    }
+
+    /** Runs a request unless it has run before, and returns or throws as it did the first time. */
+    void runOnce(ClientConnection connection, long sequence, Runnable request) {
+        if (sequence <= 0 || sequence <= connection.lastSequence - JmsProtocol.SEQUENCE_WINDOW) {
+            throw JmsError.INVALID_REQUEST.exception(
+                    "Sequence " + sequence + " is outside the window; its outcome is unknown");
+        }
+        if (sequence <= connection.lastSequence) {
+            Row failure = rows.get(Table.FAILURE.key(connection.number, sequence));
+            if (failure != null) {
+                throw new WireException(failure.integer(), failure.text());
+            }
+            return;
+        }
+        try {
+            request.run();
+        } catch (WireException e) {
+            rows.insert(
+                    Table.FAILURE.key(connection.number, sequence),
+                    new RowWriter().number(e.responseCode()).text(String.valueOf(e.getMessage())));
+            advance(connection, sequence);
+            throw e;
+        }
+        advance(connection, sequence);
+    }
+
+    void forget(long connection) {
+        rows.delete(Table.SEQUENCE.key(connection));
+        deleteFailures(connection, Long.MAX_VALUE);
+    }
+
+    private void advance(ClientConnection connection, long sequence) {
+        if (sequence / PRUNE_INTERVAL != connection.lastSequence / PRUNE_INTERVAL) {
+            deleteFailures(connection.number, sequence - JmsProtocol.SEQUENCE_WINDOW);
+        }
+        connection.lastSequence = sequence;
+        rows.put(Table.SEQUENCE.key(connection.number), new RowWriter().number(sequence));
+    }
+
+    private void deleteFailures(long connection, long lastSequence) {
+        rows.forEach(
+                Table.FAILURE.key(connection),
+                row -> {
+                    if (row.keyPart(1) <= lastSequence) {
+                        rows.delete(row.key());
+                    }
+                });
+    }
+}

@@ -1,0 +1,27 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.queue.QueuedMessage;
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+
+import java.util.List;
+
+/**
+ * A stored message that is not visible yet. It holds quota and a payload reference for each
+ * subscription that matched when it was sent.
+ */
+record RoutedMessage(long serial, QueuedMessage message, long dueMs, List<Long> subscriptions) {
+    static RoutedMessage read(Row row) {
+        return new RoutedMessage(
+                row.keyPart(1), QueuedMessage.read(row), row.number(), row.numbers());
+    }
+
+    RowWriter toRow() {
+        return message.writeTo(new RowWriter()).number(dueMs).numbers(subscriptions);
+    }
+
+    /** Returns how much it counts towards the size of a transaction. */
+    int weight() {
+        return Math.max(1, subscriptions.size());
+    }
+}

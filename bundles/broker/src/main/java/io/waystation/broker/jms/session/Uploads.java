@@ -1,0 +1,87 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.queue.Limit;
+import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.store.Payloads;
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+import io.waystation.broker.jms.store.Rows;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsProtocol;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The chunks of large messages whose envelopes have not been sent yet. */
+final class Uploads {
+    /** Only the last chunk may be smaller, which bounds the number of chunks. */
+    private static final int CHUNK_BYTES_MIN = 64 << 10;
+
+    private final Rows rows;
+    private final Payloads payloads;
+
+    /** The chunks of one body. */
+    static final class Upload {
+        final List<Long> chunks = new ArrayList<>();
+        int bytes;
+    }
+
+    Uploads(QueueStore store) {
+        this.rows = store.rows();
+        this.payloads = store.payloads();
+    }
+
+    void load(ClientConnection connection, Row row) {
+        Upload upload = connection.uploads.computeIfAbsent(row.keyPart(1), number -> new Upload());
+        upload.chunks.add(row.number());
+        upload.bytes += row.integer();
+    }
+
+    void write(ClientConnection connection, long number, byte @Nullable [] chunk) {
+        if (chunk == null) {
+            discard(connection, number);
+            return;
+        }
+        Upload upload = connection.uploads.get(number);
+        if (upload == null) {
+            Limit.UPLOADS.check(connection.uploads.size() + 1L);
+            upload = new Upload();
+        }
+        if (chunk.length > JmsProtocol.CHUNK_BYTES_MAX
+                || upload.bytes < upload.chunks.size() * CHUNK_BYTES_MIN) {
+            throw JmsError.INVALID_REQUEST.exception(
+                    "A chunk must have 64 KiB to 1 MiB; only the last may be smaller");
+        }
+        if (upload.bytes + chunk.length > JmsProtocol.BODY_BYTES_MAX) {
+            throw JmsError.LIMIT_EXCEEDED.exception(
+                    "The message body exceeds " + JmsProtocol.BODY_BYTES_MAX + " bytes");
+        }
+        payloads.requireRoom(chunk.length);
+        long payload = payloads.add(chunk, 1, List.of());
+        rows.insert(
+                Table.UPLOAD.key(connection.number, number, upload.chunks.size()),
+                new RowWriter().number(payload).number(chunk.length));
+        upload.chunks.add(payload);
+        upload.bytes += chunk.length;
+        connection.uploads.put(number, upload);
+    }
+
+    /** Ends an upload. The caller takes over the references to its chunks. */
+    List<Long> take(ClientConnection connection, long number) {
+        Upload upload = connection.uploads.remove(number);
+        if (upload == null) {
+            return List.of();
+        }
+        for (int index = 0; index < upload.chunks.size(); index++) {
+            rows.delete(Table.UPLOAD.key(connection.number, number, index));
+        }
+        return upload.chunks;
+    }
+
+    void discard(ClientConnection connection, long number) {
+        take(connection, number).forEach(payloads::release);
+    }
+}

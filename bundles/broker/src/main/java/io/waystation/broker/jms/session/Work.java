@@ -1,0 +1,22 @@
+package io.waystation.broker.jms.session;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The sends and acknowledgements of a local transaction or XA branch. */
+final class Work {
+    /** The id under which its rows are stored. */
+    final long id;
+
+    final List<RoutedMessage> sends = new ArrayList<>();
+    final List<Delivery> acknowledgements = new ArrayList<>();
+    long sendWeight;
+
+    Work(long id) {
+        this.id = id;
+    }
+
+    long size() {
+        return sendWeight + acknowledgements.size();
+    }
+}

@@ -1,0 +1,77 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+
+/** One branch of a distributed transaction. */
+public final class XaBranch {
+    /** The states of a branch. Their names are stored. */
+    public enum State {
+        ACTIVE,
+        /** Rolled back by the broker before it was prepared; kept to tell the coordinator. */
+        ROLLED_BACK,
+        PREPARED,
+        HEURISTIC_COMMIT,
+        HEURISTIC_ROLLBACK
+    }
+
+    final Work work;
+    final String xid;
+    final long connection;
+    final String user;
+    private final long startedAtMs;
+    long deadlineMs;
+    State state = State.ACTIVE;
+
+    XaBranch(long id, String xid, long connection, String user, long startedAtMs) {
+        this.work = new Work(id);
+        this.xid = xid;
+        this.connection = connection;
+        this.user = user;
+        this.startedAtMs = startedAtMs;
+    }
+
+    static XaBranch read(Row row) {
+        XaBranch branch =
+                new XaBranch(row.keyPart(0), row.text(), row.number(), row.text(), row.number());
+        branch.deadlineMs = row.number();
+        branch.state = State.valueOf(row.text());
+        return branch;
+    }
+
+    RowWriter toRow() {
+        return new RowWriter()
+                .text(xid)
+                .number(connection)
+                .text(user)
+                .number(startedAtMs)
+                .number(deadlineMs)
+                .text(state.name());
+    }
+
+    /** Returns the encoded Xid in hexadecimal. */
+    public String xid() {
+        return xid;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    public long startedAtMs() {
+        return startedAtMs;
+    }
+
+    public int sends() {
+        return work.sends.size();
+    }
+
+    public int acknowledgements() {
+        return work.acknowledgements.size();
+    }
+
+    /** Returns whether only its coordinator or an operator can end it. */
+    boolean isInDoubt() {
+        return state != State.ACTIVE && state != State.ROLLED_BACK;
+    }
+}

@@ -1,0 +1,229 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.queue.Limit;
+import io.waystation.broker.jms.session.XaBranch.State;
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.Rows;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** The XA resource manager. A prepared branch never times out and its commit cannot fail. */
+public final class XaBranches {
+    private static final long DEFAULT_TIMEOUT_MS = TimeUnit.MINUTES.toMillis(5);
+    private static final long TIMEOUT_MS_MAX = TimeUnit.SECONDS.toMillis(Integer.MAX_VALUE);
+    private static final int XID_HEADER_BYTES = 5;
+    private static final int XID_PART_BYTES_MAX = 64;
+
+    private final Rows rows;
+    private final Transactions transactions;
+    private final NodeClock clock;
+    private final Map<String, XaBranch> branches = new LinkedHashMap<>();
+
+    XaBranches(Rows rows, Transactions transactions, NodeClock clock) {
+        this.rows = rows;
+        this.transactions = transactions;
+        this.clock = clock;
+    }
+
+    Work load(Row row) {
+        XaBranch branch = XaBranch.read(row);
+        branches.put(branch.xid, branch);
+        return branch.work;
+    }
+
+    void start(ClientConnection connection, Caller caller, JmsFields request) {
+        if (request.is(JmsField.JOIN)) {
+            require(get(caller, request), State.ACTIVE);
+            return;
+        }
+        String xid = xid(request);
+        long timeoutMs = request.get(JmsField.TIMEOUT_MS, 0L);
+        if (timeoutMs < 0 || timeoutMs > TIMEOUT_MS_MAX) {
+            throw JmsError.INVALID_REQUEST.exception("The transaction timeout is out of range");
+        }
+        if (branches.containsKey(xid)) {
+            throw JmsError.XID_DUPLICATE.exception("XA branch " + xid + " already exists");
+        }
+        Limit.BRANCHES.check(branches.size() + 1L);
+        XaBranch branch =
+                new XaBranch(rows.nextId(), xid, connection.number, caller.user(), clock.wallMs());
+        branch.deadlineMs = clock.wallMs() + (timeoutMs == 0 ? DEFAULT_TIMEOUT_MS : timeoutMs);
+        branches.put(xid, branch);
+        rows.insert(Table.BRANCH.key(branch.work.id), branch.toRow());
+    }
+
+    void end(ClientConnection connection, Caller caller, JmsFields request) {
+        XaBranch branch = null;
+        try {
+            branch = get(caller, request);
+            require(branch, State.ACTIVE);
+            if (request.is(JmsField.FAILED)) {
+                abort(branch);
+                transactions.rollback(connection, request);
+            } else {
+                transactions.transfer(connection, caller, request, branch.work);
+            }
+        } catch (WireException e) {
+            if (branch != null && branch.state == State.ACTIVE) {
+                abort(branch);
+            }
+            transactions.rollback(connection, request);
+            throw e;
+        }
+    }
+
+    void prepare(Caller caller, JmsFields request) {
+        setState(getForCompletion(caller, request, State.ACTIVE), State.PREPARED);
+    }
+
+    void commit(Caller caller, JmsFields request) {
+        XaBranch branch =
+                getForCompletion(
+                        caller,
+                        request,
+                        request.is(JmsField.ONE_PHASE) ? State.ACTIVE : State.PREPARED);
+        transactions.complete(branch.work, true);
+        remove(branch);
+    }
+
+    void rollback(Caller caller, JmsFields request) {
+        XaBranch branch = get(caller, request);
+        if (branch.isInDoubt()) {
+            require(branch, State.PREPARED);
+        }
+        transactions.complete(branch.work, false);
+        remove(branch);
+    }
+
+    /** Forgets a heuristically completed branch. */
+    public void forget(Caller caller, JmsFields request) {
+        XaBranch branch = get(caller, request);
+        if (branch.state != State.HEURISTIC_COMMIT && branch.state != State.HEURISTIC_ROLLBACK) {
+            throw JmsError.ILLEGAL_STATE.exception(
+                    "XA branch " + branch.xid + " was not completed heuristically");
+        }
+        remove(branch);
+    }
+
+    JmsFields recover(Caller caller) {
+        List<JmsFields> items =
+                inDoubt().stream()
+                        .filter(branch -> caller.mayActFor(branch.user))
+                        .map(
+                                branch ->
+                                        new JmsFields()
+                                                .with(
+                                                        JmsField.XID,
+                                                        HexFormat.of().parseHex(branch.xid)))
+                        .toList();
+        return new JmsFields().with(JmsField.ITEMS, items);
+    }
+
+    /** Returns the prepared and the heuristically completed branches. */
+    public List<XaBranch> inDoubt() {
+        return branches.values().stream().filter(XaBranch::isInDoubt).toList();
+    }
+
+    /** Completes a prepared branch on an operator's decision, and remembers that. */
+    public void completeHeuristically(JmsFields request, boolean isCommitted) {
+        XaBranch branch = get(Caller.UNRESTRICTED, request);
+        require(branch, State.PREPARED);
+        transactions.complete(branch.work, isCommitted);
+        setState(branch, isCommitted ? State.HEURISTIC_COMMIT : State.HEURISTIC_ROLLBACK);
+    }
+
+    /** Rolls back the unprepared branches that a lost connection started. */
+    void abortAll(ClientConnection connection) {
+        for (XaBranch branch : branches.values()) {
+            if (branch.state == State.ACTIVE && branch.connection == connection.number) {
+                abort(branch);
+            }
+        }
+    }
+
+    void expire() {
+        long nowMs = clock.wallMs();
+        for (XaBranch branch : List.copyOf(branches.values())) {
+            if (branch.state == State.ACTIVE && branch.deadlineMs <= nowMs) {
+                abort(branch);
+            } else if (branch.state == State.ROLLED_BACK && branch.deadlineMs <= nowMs) {
+                remove(branch);
+            }
+        }
+    }
+
+    private void abort(XaBranch branch) {
+        transactions.complete(branch.work, false);
+        branch.deadlineMs = clock.wallMs() + DEFAULT_TIMEOUT_MS;
+        setState(branch, State.ROLLED_BACK);
+        rows.checkpoint();
+    }
+
+    private void setState(XaBranch branch, State state) {
+        branch.state = state;
+        rows.put(Table.BRANCH.key(branch.work.id), branch.toRow());
+    }
+
+    private void remove(XaBranch branch) {
+        branches.remove(branch.xid);
+        rows.delete(Table.BRANCH.key(branch.work.id));
+    }
+
+    private XaBranch getForCompletion(Caller caller, JmsFields request, State expected) {
+        XaBranch branch = get(caller, request);
+        if (branch.state == State.ROLLED_BACK) {
+            // A coordinator that is told so does not call rollback.
+            remove(branch);
+        }
+        require(branch, expected);
+        return branch;
+    }
+
+    private XaBranch get(Caller caller, JmsFields request) {
+        String xid = xid(request);
+        XaBranch branch = branches.get(xid);
+        if (branch == null) {
+            throw JmsError.XID_UNKNOWN.exception("XA branch " + xid + " does not exist");
+        }
+        if (!caller.mayActFor(branch.user)) {
+            throw JmsError.SECURITY.exception(
+                    "XA branch " + xid + " belongs to another client user");
+        }
+        return branch;
+    }
+
+    private static void require(XaBranch branch, State expected) {
+        if (branch.state != expected) {
+            JmsError error =
+                    switch (branch.state) {
+                        case ACTIVE, PREPARED -> JmsError.ILLEGAL_STATE;
+                        case ROLLED_BACK -> JmsError.ROLLED_BACK;
+                        case HEURISTIC_COMMIT -> JmsError.HEURISTIC_COMMIT;
+                        case HEURISTIC_ROLLBACK -> JmsError.HEURISTIC_ROLLBACK;
+                    };
+            throw error.exception(
+                    "XA branch %s is in state %s, not %s"
+                            .formatted(branch.xid, branch.state, expected));
+        }
+    }
+
+    private static String xid(JmsFields request) {
+        byte[] xid = request.get(JmsField.XID);
+        int global = xid.length < XID_HEADER_BYTES ? -1 : xid[XID_HEADER_BYTES - 1];
+        int qualifier = xid.length - XID_HEADER_BYTES - global;
+        if (Math.min(global, qualifier) < 0 || Math.max(global, qualifier) > XID_PART_BYTES_MAX) {
+            throw JmsError.INVALID_REQUEST.exception("The Xid is malformed");
+        }
+        return HexFormat.of().formatHex(xid);
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * What JMS connections do: publishing, consuming and transactions. Everything here is confined to
+ * the group's executor. An invalid request throws {@link io.waystation.wire.WireException} and
+ * leaves the rows consistent.
+ */
+@NullMarked
+package io.waystation.broker.jms.session;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,211 @@
+package io.waystation.broker.jms.store;
+
+import io.waystation.broker.group.JmsLog;
+import io.waystation.spi.WaystationException;
+import io.waystation.wire.jms.JmsError;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/**
+ * Envelopes and chunks in the log. Each is stored once and counts the rows that refer to it. Its id
+ * is the position at which it was first written, and survives relocation.
+ */
+public final class Payloads {
+    private static final int RELOCATION_ROWS = 1024;
+    private static final int RELOCATION_BYTES = 4 << 20;
+
+    /** Relocation must free this many times the bytes that it copies. */
+    private static final int RELOCATION_GAIN = 4;
+
+    /** Approximate log bytes of a payload's entry header and rows. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    private final JmsLog log;
+    private final Rows rows;
+    private final LongConsumer onDamaged;
+    private final Map<Long, byte[]> uncommitted = new HashMap<>();
+    private long liveBytes;
+
+    private record Stored(long position, long id, int length, int references, List<Long> chunks) {
+        static Stored read(Row row) {
+            return new Stored(
+                    row.keyPart(0), row.number(), row.integer(), row.integer(), row.numbers());
+        }
+
+        RowWriter value(int newReferences) {
+            return new RowWriter().number(id).number(length).number(newReferences).numbers(chunks);
+        }
+    }
+
+    /**
+     * @param onDamaged receives the position of a payload that cannot be read
+     */
+    public Payloads(JmsLog log, Rows rows, LongConsumer onDamaged) {
+        this.log = log;
+        this.rows = rows;
+        this.onDamaged = onDamaged;
+        Row total = rows.get(Table.PAYLOAD_BYTES.key());
+        liveBytes = total == null ? 0 : total.number();
+    }
+
+    /**
+     * Checks that the disk can take new payloads.
+     *
+     * @throws io.waystation.wire.WireException if it cannot
+     */
+    public void requireRoom(long bytes) {
+        if (log.isDiskFullFor(bytes)) {
+            throw JmsError.FULL.exception("The broker's disk is almost full");
+        }
+    }
+
+    /**
+     * Stores a payload and returns its id.
+     *
+     * @param chunks payloads that are released together with this one
+     */
+    public long add(byte[] payload, int references, List<Long> chunks) {
+        long id = append(payload);
+        Stored stored = new Stored(id, id, payload.length, references, chunks);
+        rows.insert(Table.PAYLOAD.key(id), stored.value(references));
+        addLiveBytes(payload.length + OVERHEAD_BYTES);
+        return id;
+    }
+
+    /** Returns a payload, or null if it is damaged. */
+    public byte @Nullable [] read(long id) {
+        byte[] recent = uncommitted.get(id);
+        if (recent != null) {
+            return recent;
+        }
+        byte[] original = log.readPayload(id);
+        return original == null ? readAt(find(id).position) : original;
+    }
+
+    /** Returns the ids of the chunks of an envelope's body. */
+    public List<Long> chunks(long id) {
+        return find(id).chunks;
+    }
+
+    /** Drops one reference. After the last one, retention may delete the payload. */
+    public void release(long id) {
+        Stored stored = find(id);
+        if (stored.references > 1) {
+            rows.put(Table.PAYLOAD.key(stored.position), stored.value(stored.references - 1));
+            return;
+        }
+        rows.delete(Table.PAYLOAD.key(stored.position));
+        if (stored.position != id) {
+            rows.delete(Table.RELOCATED.key(id));
+        }
+        addLiveBytes(-stored.length - OVERHEAD_BYTES);
+        stored.chunks.forEach(this::release);
+    }
+
+    /** Returns the first position that is needed, whether or not pending changes commit. */
+    public long firstNeeded() {
+        byte[] prefix = Table.PAYLOAD.key();
+        List<Row> pending = rows.first(prefix, 1);
+        long[] first = {pending.isEmpty() ? Long.MAX_VALUE : pending.getFirst().keyPart(0)};
+        log.state()
+                .scan(
+                        prefix,
+                        prefix,
+                        (key, value) -> {
+                            first[0] = Math.min(first[0], Table.part(key, 0));
+                            return false;
+                        });
+        return first[0];
+    }
+
+    /**
+     * Copies a slice of the payloads before a position to the end of the log, if that frees much
+     * more than it writes. A dense backlog stays where it is.
+     *
+     * @return whether anything was copied
+     */
+    public boolean relocateBefore(long position) {
+        List<Stored> slice = new ArrayList<>();
+        long bytes = 0;
+        long sliceEnd = position;
+        for (Row row : rows.first(Table.PAYLOAD.key(), RELOCATION_ROWS + 1)) {
+            Stored stored = Stored.read(row);
+            if (stored.position >= position
+                    || slice.size() == RELOCATION_ROWS
+                    || bytes >= RELOCATION_BYTES) {
+                sliceEnd = Math.min(position, stored.position);
+                break;
+            }
+            slice.add(stored);
+            bytes += stored.length + OVERHEAD_BYTES;
+        }
+        if (slice.isEmpty()) {
+            return false;
+        }
+        long start = slice.getFirst().position;
+        boolean isSliceSparse = bytes * RELOCATION_GAIN <= sliceEnd - start;
+        boolean isLogSparse = liveBytes * RELOCATION_GAIN <= position - start;
+        // On a full disk, copy only what allows a trim right away.
+        boolean isWorthwhile = isSliceSparse || (isLogSparse && !log.isDiskFullFor(bytes));
+        return isWorthwhile && relocate(slice);
+    }
+
+    private boolean relocate(List<Stored> slice) {
+        for (Stored stored : slice) {
+            byte[] payload = readAt(stored.position);
+            if (payload == null) {
+                return false;
+            }
+            long position = append(payload);
+            rows.delete(Table.PAYLOAD.key(stored.position));
+            rows.insert(Table.PAYLOAD.key(position), stored.value(stored.references));
+            rows.put(Table.RELOCATED.key(stored.id), new RowWriter().number(position));
+        }
+        return true;
+    }
+
+    private long append(byte[] payload) {
+        long position = log.appendPayload(payload, rows.completion(() -> {}));
+        if (!rows.isOpen()) {
+            throw new WaystationException(
+                    WaystationException.Category.RETRY, "The log refused an earlier JMS entry");
+        }
+        uncommitted.put(position, payload);
+        rows.afterCommit(() -> uncommitted.remove(position));
+        return position;
+    }
+
+    private byte @Nullable [] readAt(long position) {
+        byte[] payload =
+                uncommitted.containsKey(position)
+                        ? uncommitted.get(position)
+                        : log.readPayload(position);
+        if (payload == null) {
+            onDamaged.accept(position);
+        }
+        return payload;
+    }
+
+    private Stored find(long id) {
+        Row row = rows.get(Table.PAYLOAD.key(id));
+        if (row == null) {
+            Row moved = rows.get(Table.RELOCATED.key(id));
+            row = moved == null ? null : rows.get(Table.PAYLOAD.key(moved.number()));
+        }
+        if (row == null) {
+            throw new IllegalStateException("JMS payload " + id + " has no row");
+        }
+        return Stored.read(row);
+    }
+
+    private void addLiveBytes(int bytes) {
+        liveBytes += bytes;
+        rows.put(Table.PAYLOAD_BYTES.key(), new RowWriter().number(liveBytes));
+    }
+}

@@ -1,0 +1,57 @@
+package io.waystation.broker.jms.store;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+
+/** A stored row. Its value is read once, in the order in which {@link RowWriter} wrote it. */
+public final class Row {
+    private final byte[] key;
+    private final byte[] value;
+    private int offset;
+
+    Row(byte[] key, byte[] value) {
+        this.key = key;
+        this.value = value;
+    }
+
+    public byte[] key() {
+        return key;
+    }
+
+    /** Returns a numeric part of the key, counted from 0. */
+    public long keyPart(int index) {
+        return Table.part(key, index);
+    }
+
+    public long number() {
+        long result = 0;
+        for (int shift = 0; ; shift += 7) {
+            byte next = value[offset++];
+            result |= (next & 0x7FL) << shift;
+            if (next >= 0) {
+                return result;
+            }
+        }
+    }
+
+    public int integer() {
+        return Math.toIntExact(number());
+    }
+
+    public boolean flag() {
+        return number() != 0;
+    }
+
+    public List<Long> numbers() {
+        Long[] values = new Long[integer()];
+        Arrays.setAll(values, index -> number());
+        return List.of(values);
+    }
+
+    public String text() {
+        int length = integer();
+        offset += length;
+        return new String(value, offset - length, length, StandardCharsets.UTF_8);
+    }
+}

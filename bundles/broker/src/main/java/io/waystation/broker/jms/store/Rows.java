@@ -1,0 +1,234 @@
+package io.waystation.broker.jms.store;
+
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.JmsLog;
+import io.waystation.broker.group.Refusal;
+import io.waystation.spi.store.StateChanges;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The JMS rows as the master sees them: the committed state table overlaid with its own uncommitted
+ * changes. Changes between two flushes become one log entry and take effect atomically.
+ *
+ * <p>If any entry fails to commit, this object is closed and writes nothing more. Its owner then
+ * discards everything derived from it and reloads the committed state; nothing is ever undone.
+ */
+public final class Rows {
+    private static final int CHECKPOINT_BYTES = 256 << 10;
+    private static final int PAGE_ROWS = 4096;
+    private static final int ID_BLOCK = 1024;
+
+    private final JmsLog log;
+    private final Consumer<Refusal> onFailure;
+    private final NavigableMap<byte[], Change> unflushed = new TreeMap<>(Arrays::compareUnsigned);
+    private final NavigableMap<byte[], Change> uncommitted = new TreeMap<>(Arrays::compareUnsigned);
+    private final List<Runnable> commitActions = new ArrayList<>();
+    private int unflushedBytes;
+    private long lastId;
+    private long idLimit;
+    private boolean isOpen = true;
+
+    private static final class Change {
+        final byte[] key;
+        final byte @Nullable [] value;
+        final boolean isNew;
+
+        Change(byte[] key, byte @Nullable [] value, boolean isNew) {
+            this.key = key;
+            this.value = value;
+            this.isNew = isNew;
+        }
+    }
+
+    /**
+     * Opens the rows. No earlier JMS entry may still be uncommitted.
+     *
+     * @param onFailure called at most once, when an entry is refused or in doubt
+     */
+    public Rows(JmsLog log, Consumer<Refusal> onFailure) {
+        this.log = log;
+        this.onFailure = onFailure;
+        Row limit = get(Table.ID_LIMIT.key());
+        // The position jumps at an unclean election, past the ids that only the lost master used.
+        lastId = Math.max(log.appliedPosition(), limit == null ? 0 : limit.number());
+    }
+
+    /** Returns an id above all that any master has used. */
+    public long nextId() {
+        if (lastId >= idLimit) {
+            idLimit = lastId + ID_BLOCK;
+            put(Table.ID_LIMIT.key(), new RowWriter().number(idLimit));
+        }
+        return ++lastId;
+    }
+
+    public @Nullable Row get(byte[] key) {
+        Change change = changeOf(key);
+        byte[] value = change == null ? log.state().get(key) : change.value;
+        return value == null ? null : new Row(key, value);
+    }
+
+    /** Returns the first rows with a prefix, in key order. */
+    public List<Row> first(byte[] prefix, int limit) {
+        return scan(prefix, prefix, limit);
+    }
+
+    /** Returns up to {@code limit} rows with a prefix, in key order, starting at a key. */
+    public List<Row> scan(byte[] prefix, byte[] from, int limit) {
+        List<Row> found = new ArrayList<>();
+        log.state()
+                .scan(
+                        prefix,
+                        from,
+                        (key, value) -> {
+                            if (changeOf(key) == null) {
+                                found.add(new Row(key, value));
+                            }
+                            return found.size() < limit;
+                        });
+        collect(uncommitted.tailMap(from).values(), prefix, limit, found);
+        collect(unflushed.tailMap(from).values(), prefix, limit, found);
+        found.sort((left, right) -> Arrays.compareUnsigned(left.key(), right.key()));
+        return found.size() > limit ? found.subList(0, limit) : found;
+    }
+
+    /** Visits all rows with a prefix, in key order. The visitor may change rows. */
+    public void forEach(byte[] prefix, Consumer<Row> visitor) {
+        List<Row> page = first(prefix, PAGE_ROWS);
+        page.forEach(visitor);
+        while (page.size() == PAGE_ROWS) {
+            byte[] last = page.getLast().key();
+            page = scan(prefix, Arrays.copyOf(last, last.length + 1), PAGE_ROWS);
+            page.forEach(visitor);
+        }
+    }
+
+    public void put(byte[] key, RowWriter value) {
+        change(key, value.toBytes(), false);
+    }
+
+    /** Adds a row that certainly does not exist. If it is deleted soon, it never reaches LMDB. */
+    public void insert(byte[] key, RowWriter value) {
+        change(key, value.toBytes(), true);
+    }
+
+    public void delete(byte[] key) {
+        change(key, null, false);
+    }
+
+    /** Runs an action once all changes so far are committed. Actions run in order, or never. */
+    public void afterCommit(Runnable action) {
+        commitActions.add(action);
+    }
+
+    /** Flushes if much has accumulated. Call only where the rows are consistent. */
+    public void checkpoint() {
+        if (unflushedBytes >= CHECKPOINT_BYTES) {
+            flush();
+        }
+    }
+
+    /** Appends the accumulated changes to the log. */
+    public void flush() {
+        if (!isOpen || (unflushed.isEmpty() && commitActions.isEmpty())) {
+            return;
+        }
+        List<Change> changes = List.copyOf(unflushed.values());
+        List<Runnable> actions = List.copyOf(commitActions);
+        uncommitted.putAll(unflushed);
+        unflushed.clear();
+        unflushedBytes = 0;
+        commitActions.clear();
+        Completion completion =
+                completion(
+                        () -> {
+                            changes.forEach(change -> uncommitted.remove(change.key, change));
+                            actions.forEach(Runnable::run);
+                        });
+        if (changes.isEmpty()) {
+            log.awaitCommit(completion);
+        } else {
+            log.appendChanges(toStateChanges(changes), this::isOpen, completion);
+        }
+    }
+
+    public boolean isOpen() {
+        return isOpen;
+    }
+
+    /** Stops writing and cancels all commit actions. */
+    public void close() {
+        isOpen = false;
+    }
+
+    /** Returns a completion that runs an action on commit and fails this object otherwise. */
+    Completion completion(Runnable action) {
+        return new Completion() {
+            @Override
+            public void committed() {
+                if (isOpen) {
+                    action.run();
+                }
+            }
+
+            @Override
+            public void refused(Refusal refusal) {
+                if (isOpen) {
+                    close();
+                    onFailure.accept(refusal);
+                }
+            }
+        };
+    }
+
+    private void change(byte[] key, byte @Nullable [] value, boolean isAbsent) {
+        unflushedBytes += key.length + (value == null ? 0 : value.length);
+        unflushed.compute(
+                key,
+                (same, before) -> {
+                    boolean isNew = before == null ? isAbsent : before.isNew;
+                    return value == null && isNew ? null : new Change(key, value, isNew);
+                });
+    }
+
+    private @Nullable Change changeOf(byte[] key) {
+        Change change = unflushed.get(key);
+        return change == null ? uncommitted.get(key) : change;
+    }
+
+    private void collect(Collection<Change> changes, byte[] prefix, int limit, List<Row> found) {
+        int sizeMax = found.size() + limit;
+        for (Change change : changes) {
+            int mismatch = Arrays.mismatch(prefix, change.key);
+            if (found.size() == sizeMax || (mismatch >= 0 && mismatch < prefix.length)) {
+                return;
+            }
+            if (change.value != null && changeOf(change.key) == change) {
+                found.add(new Row(change.key, change.value));
+            }
+        }
+    }
+
+    private static StateChanges toStateChanges(List<Change> changes) {
+        StateChanges result = new StateChanges();
+        for (Change change : changes) {
+            if (change.value == null) {
+                result.delete(change.key);
+            } else if (change.isNew) {
+                result.putNew(change.key, change.value);
+            } else {
+                result.put(change.key, change.value);
+            }
+        }
+        return result;
+    }
+}
