@@ -100,26 +100,38 @@ record BrokerContext(
 
     /** Runs what may wait for the disk, or answers that too much of that waits. */
     void read(RemotingChannel channel, RemotingCommand request, Runnable task) {
-        boolean isTaken =
-                readers.execute(
-                        () -> {
-                            try {
-                                task.run();
-                            } catch (WireException e) {
-                                ClientCompatibility.fail(
-                                        channel,
-                                        request,
-                                        e.responseCode(),
-                                        String.valueOf(e.getMessage()));
-                            } catch (RuntimeException e) {
-                                LOG.error("{} failed", request, e);
-                                ClientCompatibility.fail(
-                                        channel,
-                                        request,
-                                        ResponseCode.SYSTEM_ERROR,
-                                        "reading failed: " + e.getMessage());
-                            }
-                        });
+        refuseUnless(readers.execute(guarded(channel, request, task)), channel, request);
+    }
+
+    /** Like {@link #read}, for a task that responds with messages: it waits for memory. */
+    void readMessages(RemotingChannel channel, RemotingCommand request, Runnable task) {
+        refuseUnless(
+                channel.flow().defer(readers::execute, guarded(channel, request, task)),
+                channel,
+                request);
+    }
+
+    private static Runnable guarded(
+            RemotingChannel channel, RemotingCommand request, Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (WireException e) {
+                ClientCompatibility.fail(
+                        channel, request, e.responseCode(), String.valueOf(e.getMessage()));
+            } catch (RuntimeException e) {
+                LOG.error("{} failed", request, e);
+                ClientCompatibility.fail(
+                        channel,
+                        request,
+                        ResponseCode.SYSTEM_ERROR,
+                        "reading failed: " + e.getMessage());
+            }
+        };
+    }
+
+    private static void refuseUnless(
+            boolean isTaken, RemotingChannel channel, RemotingCommand request) {
         if (!isTaken) {
             ClientCompatibility.fail(
                     channel, request, ResponseCode.SYSTEM_BUSY, "too many reads wait for the disk");

@@ -19,6 +19,8 @@ import java.net.UnknownHostException;
  * @param advertisedHost under which clients reach it
  */
 record BrokerPort(RemotingServer server, String advertisedHost) {
+    /** Above what flow control lets pulls queue, so that heartbeats and sends are still read. */
+    private static final int WRITE_HIGH_BYTES = 16 << 20;
 
     /**
      * Opens it.
@@ -28,7 +30,11 @@ record BrokerPort(RemotingServer server, String advertisedHost) {
     static BrokerPort open(BrokerOptions options, IoThreads threads, RequestHandler handler) {
         try {
             return new BrokerPort(
-                    RemotingServer.start(options.bind(), threads, handler, new RemotingOptions()),
+                    RemotingServer.start(
+                            options.bind(),
+                            threads,
+                            handler,
+                            new RemotingOptions().writeHighBytes(WRITE_HIGH_BYTES)),
                     options.advertisedHost());
         } catch (IOException e) {
             throw new WaystationException(

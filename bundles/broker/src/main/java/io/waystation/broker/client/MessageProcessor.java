@@ -33,7 +33,7 @@ final class MessageProcessor {
 
     void view(RemotingChannel channel, RemotingCommand request) {
         long position = ViewMessageRequestHeader.decode(request).physicalOffset();
-        context.read(
+        context.readMessages(
                 channel,
                 request,
                 () -> {
@@ -93,7 +93,7 @@ final class MessageProcessor {
 
     void query(RemotingChannel channel, RemotingCommand request) {
         QueryMessageRequestHeader header = QueryMessageRequestHeader.decode(request);
-        context.read(channel, request, () -> query(channel, request, header));
+        context.readMessages(channel, request, () -> query(channel, request, header));
     }
 
     private void query(

@@ -1,6 +1,7 @@
 package io.waystation.broker.client;
 
 import io.waystation.wire.net.IoThreads;
+import io.waystation.wire.net.MemoryBudget;
 
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -14,10 +15,16 @@ public final class NodeThreads implements AutoCloseable {
     private static final int READERS_MIN = 2;
     private static final int READS_WAITING_MAX = 16_384;
 
-    private final IoThreads io = new IoThreads("broker-io", 0);
+    private final IoThreads io;
     private final ThreadPoolExecutor readers;
 
     public NodeThreads() {
+        this(MemoryBudget.ofProcess());
+    }
+
+    /** Creates threads whose connections share the given budget. */
+    public NodeThreads(MemoryBudget budget) {
+        io = new IoThreads("broker-io", 0, budget);
         int count = Math.max(READERS_MIN, Runtime.getRuntime().availableProcessors());
         readers =
                 new ThreadPoolExecutor(

@@ -41,6 +41,7 @@ final class PendingPop extends PopCommand {
 
     private final StringBuilder attemptsBefore = new StringBuilder();
     private ByteBuf body = Unpooled.EMPTY_BUFFER;
+    private long takenBytes;
 
     /**
      * Whom to answer.
@@ -80,6 +81,8 @@ final class PendingPop extends PopCommand {
     @Override
     protected void take(Place place, int attempts, ByteBuffer stored) {
         ByteBuffer message = ClientCompatibility.decodable(stored, origin.request);
+        takenBytes += message.remaining();
+        origin.channel.flow().addResponseBytes(message.remaining());
         Queue queue = new Queue(place.isRetry(), place.queueId());
         offsets.computeIfAbsent(queue, q -> new ArrayList<>()).add(place.offset());
         if (place.isRetry()) {
@@ -112,6 +115,31 @@ final class PendingPop extends PopCommand {
     }
 
     @Override
+    protected boolean hasRoom() {
+        return origin.channel.flow().hasRoom();
+    }
+
+    @Override
+    protected boolean whenRoom(Runnable task) {
+        return origin.channel
+                .flow()
+                .defer(
+                        this::read,
+                        () -> {
+                            if (isGone()) {
+                                nothing(false);
+                            } else {
+                                task.run();
+                            }
+                        });
+    }
+
+    private void releaseMemory() {
+        origin.channel.flow().addResponseBytes(-takenBytes);
+        takenBytes = 0;
+    }
+
+    @Override
     protected boolean isGone() {
         return !origin.channel.isOpen() || isKeptOut();
     }
@@ -138,6 +166,7 @@ final class PendingPop extends PopCommand {
         String attempts = attemptsBefore.isEmpty() ? null : attemptsBefore.toString();
         origin.channel.respond(
                 PopResponseHeader.writeOffsets(response, queues, attempts).withBody(body));
+        releaseMemory();
     }
 
     @Override
@@ -149,6 +178,7 @@ final class PendingPop extends PopCommand {
     @Override
     public void refused(Refusal refusal) {
         body.release();
+        releaseMemory();
         origin.channel.respond(Refusals.response(origin.request, refusal));
     }
 

@@ -19,6 +19,7 @@ import java.util.List;
 final class PendingSend extends SendCommand {
     private final Origin origin;
     private final long sinceNs;
+    private final int retainedBytes;
 
     /**
      * Whom to answer.
@@ -41,12 +42,13 @@ final class PendingSend extends SendCommand {
                 header.defaultTopicQueueNums(),
                 messages);
         this.origin = origin;
+        retainedBytes = origin.request.bodyLength() + header.properties().remaining();
         sinceNs = origin.context.clock().monotonicNs();
     }
 
     @Override
     public void committed() {
-        origin.request.release();
+        release();
         long waitedNs = origin.context.clock().monotonicNs() - sinceNs;
         Traffic traffic = origin.context.traffic();
         traffic.stored(topic(), messages().size(), waitedNs);
@@ -65,9 +67,20 @@ final class PendingSend extends SendCommand {
 
     @Override
     public void refused(Refusal refusal) {
-        origin.request.release();
+        release();
         origin.channel.respond(
                 SendResponseHeader.writeRefused(Refusals.response(origin.request, refusal)));
+    }
+
+    /** Keeps the request, within the node's memory budget, until the send is completed. */
+    void retain() {
+        origin.request.retain();
+        origin.channel.flow().addRequestBytes(retainedBytes);
+    }
+
+    private void release() {
+        origin.channel.flow().addRequestBytes(-retainedBytes);
+        origin.request.release();
     }
 
     private String messageId() {

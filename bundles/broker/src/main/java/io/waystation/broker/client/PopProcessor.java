@@ -70,7 +70,7 @@ final class PopProcessor {
                         Names.popRetryTopic(header.consumerGroup(), header.topic()),
                         header.queueId(),
                         Math.min(header.maxMsgNums(), MESSAGES_MAX),
-                        BODY_BYTES_MAX,
+                        channel.flow().responseBytes(BODY_BYTES_MAX),
                         Math.min(header.invisibleMs(), INVISIBLE_MS_MAX),
                         header.initMode() == 0,
                         header.order(),

@@ -11,6 +11,7 @@ import io.waystation.wire.net.RemotingChannel;
  * @param queueName of the queue in the group's log
  * @param filter of the subscription
  * @param isHeld whether it was held before
+ * @param isAdmitted whether flow control has just given it its turn
  * @param untilNs monotonic time up to which it may wait for messages
  */
 record Pull(
@@ -21,12 +22,18 @@ record Pull(
         QueueIndex queue,
         MessageFilter filter,
         boolean isHeld,
+        boolean isAdmitted,
         long untilNs) {
 
     /** The same, now that it is held. */
     Pull held() {
-        return isHeld
+        return isHeld && !isAdmitted
                 ? this
-                : new Pull(channel, request, header, queueName, queue, filter, true, untilNs);
+                : new Pull(
+                        channel, request, header, queueName, queue, filter, true, false, untilNs);
+    }
+
+    Pull admitted() {
+        return new Pull(channel, request, header, queueName, queue, filter, isHeld, true, untilNs);
     }
 }

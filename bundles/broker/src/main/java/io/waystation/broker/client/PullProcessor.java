@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -81,6 +82,7 @@ final class PullProcessor {
                         topic.queue(header.queueId()),
                         queue,
                         filter,
+                        false,
                         false,
                         untilNs(header));
         long offset = header.queueOffset();
@@ -288,8 +290,12 @@ final class PullProcessor {
             respond(pull, ResponseCode.PULL_RETRY_IMMEDIATELY, hole.end());
         } else if (from < min || from > max) {
             respond(pull, ResponseCode.PULL_OFFSET_MOVED, from < min ? min : max);
-        } else {
+        } else if (pull.isAdmitted() || !pull.channel().flow().isCongested()) {
             respondFound(pull, from, max);
+        } else if (!pull.channel()
+                .flow()
+                .defer(context.readers()::execute, () -> answer(pull.admitted(), from))) {
+            busy(pull);
         }
     }
 
@@ -370,7 +376,10 @@ final class PullProcessor {
 
     private Found find(Pull pull, long from, long max) {
         int messages = Math.clamp(pull.header().maxMsgNums(), 1, MESSAGES_MAX);
-        int bytes = Math.clamp(pull.header().maxMsgBytes(), 1, BODY_BYTES_MAX);
+        int bytes =
+                pull.channel()
+                        .flow()
+                        .responseBytes(Math.clamp(pull.header().maxMsgBytes(), 1, BODY_BYTES_MAX));
         long expected = Math.min(messages, max - from) * FIRST_BYTES;
         ByteBuf body =
                 PooledByteBufAllocator.DEFAULT.directBuffer(
@@ -387,7 +396,8 @@ final class PullProcessor {
                                         if (!pull.filter().passes(message)) {
                                             return false;
                                         }
-                                        body.writeBytes(
+                                        append(
+                                                body,
                                                 ClientCompatibility.decodable(
                                                         message, pull.request()));
                                         return true;
@@ -399,5 +409,14 @@ final class PullProcessor {
                 body.release();
             }
         }
+    }
+
+    private static void append(ByteBuf body, ByteBuffer message) {
+        int length = body.writerIndex() + message.remaining();
+        if (length > BODY_BYTES_MAX) {
+            // The allocator would round up to twice as much.
+            body.capacity(length);
+        }
+        body.writeBytes(message);
     }
 }

@@ -69,7 +69,7 @@ final class SendProcessor {
             if (resends.respondIfDuplicate(channel, request, header, pending)) {
                 return;
             }
-            request.retain();
+            pending.retain();
             context.engine().send(pending);
         } catch (WireException e) {
             channel.respond(

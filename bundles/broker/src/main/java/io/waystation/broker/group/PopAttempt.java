@@ -28,6 +28,7 @@ final class PopAttempt {
     private int bytes;
     private long popTimeMsMin;
     private boolean isAtBound;
+    private boolean isCongested;
     private @Nullable RuntimeException failure;
 
     /** A queue that messages may come from. */
@@ -84,12 +85,17 @@ final class PopAttempt {
 
     /** The next queue to look at; null when there is none, or no room for more messages. */
     @Nullable Source next() {
-        return isFull() || failure != null ? null : left.poll();
+        return isFull() || isCongested || failure != null ? null : left.poll();
     }
 
     /** A queue has messages, but its consumers have too many unsettled. */
     void atBound() {
         isAtBound = true;
+    }
+
+    /** Whether it took no messages because there is no memory for the response. */
+    boolean isCongested() {
+        return isCongested;
     }
 
     boolean isAtBound() {
@@ -121,6 +127,10 @@ final class PopAttempt {
 
     /** Reads a range; may wait for the disk. Keeps what goes wrong. */
     void read(GroupStore store, Range range) {
+        if (messages == 0 && !poll.command().hasRoom()) {
+            isCongested = true;
+            return;
+        }
         ranges.add(range);
         QueueIndex queue = store.queue(range.key().queue());
         try {

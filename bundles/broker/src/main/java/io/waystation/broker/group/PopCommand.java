@@ -88,6 +88,20 @@ public abstract class PopCommand implements Completion {
      */
     protected abstract boolean read(Runnable task);
 
+    /** Returns whether there is memory for a response now; called where {@link #take} runs. */
+    protected boolean hasRoom() {
+        return true;
+    }
+
+    /**
+     * Runs a task, on any thread, when there is room again.
+     *
+     * @return false if it will not run
+     */
+    protected boolean whenRoom(Runnable task) {
+        return false;
+    }
+
     /** Whether nobody waits for messages any more, or they are for others now. */
     protected abstract boolean isGone();
 

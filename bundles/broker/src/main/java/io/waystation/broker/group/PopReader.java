@@ -312,11 +312,22 @@ final class PopReader {
         RuntimeException failure = attempt.failure();
         if (failure != null) {
             command.refused(new Refusal(Reason.INVALID, "reading failed: " + failure));
+        } else if (attempt.isCongested()) {
+            defer(attempt.poll());
         } else if (attempt.ranges().isEmpty()) {
             hold(attempt);
         } else {
             write(attempt);
         }
+    }
+
+    /** The messages stay available to other consumers while this one waits for memory. */
+    private void defer(PopPolls.Poll poll) {
+        PopCommand command = poll.command();
+        if (!command.whenRoom(() -> posts.post(() -> attempt(poll), command::refused))) {
+            command.refused(busy("too many responses wait to be read"));
+        }
+        wake(List.of(PopPolls.Kind.of(command)));
     }
 
     private void hold(PopAttempt attempt) {

@@ -44,6 +44,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     private static final int PEER_IS_SLOW = 1;
 
     private static final int OWNER_IS_BUSY = 2;
+    private static final int NO_MEMORY = 4;
 
     private final Channel channel;
     private final EventLoop loop;
@@ -53,6 +54,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     private final FrameCutter cutter;
     private final PendingCalls calls;
     private final Watchdog watchdog;
+    private final FlowControl flow;
     private final Map<Class<?>, Object> attributes = new ConcurrentHashMap<>(4);
     private final List<Runnable> closeListeners = new ArrayList<>(2);
 
@@ -67,7 +69,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
             Channel channel,
             RequestHandler handler,
             RemotingOptions options,
-            LogLimiter logLimiter) {
+            LogLimiter logLimiter,
+            MemoryBudget budget) {
         this.channel = channel;
         this.handler = handler;
         this.options = options;
@@ -75,14 +78,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         loop = channel.eventLoop();
         cutter = new FrameCutter(options.frameBytesMax(), this::dispatch);
         calls = new PendingCalls(options.callsMax(), loop);
-        watchdog = new Watchdog(this, channel, options);
+        watchdog = new Watchdog(this, channel, options, budget);
+        flow = new FlowControl(this, loop, budget);
     }
 
     // --- in
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        batch = new WriteBatch(context);
+        batch = new WriteBatch(context, flow, watchdog);
         outbox = Outbox.of(loop);
         watchdog.start();
     }
@@ -91,10 +95,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         reading = true;
-        watchdog.heard();
+        int length = in.readableBytes();
         try {
             if (!closed) {
                 cutter.read(context.alloc(), in);
+                watchdog.received(length, cutter.partialBytes() > 0);
+                flow.received(cutter.partialBytes());
             }
         } catch (FrameException e) {
             // What was answered before the bad bytes came is still good.
@@ -116,6 +122,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     }
 
     private void dispatch(RemotingCommand command) {
+        watchdog.frameReceived();
+        flow.frameReceived();
         if (closed) {
             command.release();
         } else if (command.isResponse()) {
@@ -198,6 +206,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         }
         closed = true;
         watchdog.stop();
+        flow.close();
         channel.close();
         cutter.release();
         if (batch != null) {
@@ -266,6 +275,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         } else if (box == null) {
             drop(command, call);
         } else {
+            flow.addResponseBytes(command.bodyLength());
             box.add(new Outgoing(this, command, call));
         }
     }
@@ -342,6 +352,21 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     private void pause(int reason, boolean on) {
         pauses = on ? pauses | reason : pauses & ~reason;
         channel.config().setAutoRead(pauses == 0);
+    }
+
+    /** Pauses reading for lack of memory, or resumes it. */
+    void throttle(boolean on) {
+        if (on) {
+            watchdog.throttled();
+        }
+        if (on != ((pauses & NO_MEMORY) != 0)) {
+            pause(NO_MEMORY, on);
+        }
+    }
+
+    @Override
+    public FlowControl flow() {
+        return flow;
     }
 
     boolean isPaused() {

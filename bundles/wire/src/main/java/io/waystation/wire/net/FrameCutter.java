@@ -89,6 +89,11 @@ final class FrameCutter {
         sink.accept(command);
     }
 
+    /** Returns the memory that an incomplete frame takes. */
+    int partialBytes() {
+        return partial == null ? 0 : partial.capacity();
+    }
+
     /** Gives up what was left over. */
     void release() {
         ByteBuf buffer = partial;

@@ -16,12 +16,19 @@ public final class IoThreads implements AutoCloseable {
     private static final long CLOSE_MS = 5_000;
 
     private final EventLoopGroup group;
+    private final MemoryBudget budget;
 
     /**
      * @param name prefix of the thread names
      * @param count threads; 0 = one per core, at least two
      */
     public IoThreads(String name, int count) {
+        this(name, count, MemoryBudget.ofProcess());
+    }
+
+    /** Creates threads whose servers share the given budget instead of that of the process. */
+    public IoThreads(String name, int count, MemoryBudget budget) {
+        this.budget = budget;
         int cores = Math.max(DEFAULT_MIN, Runtime.getRuntime().availableProcessors());
         group =
                 new MultiThreadIoEventLoopGroup(
@@ -36,6 +43,10 @@ public final class IoThreads implements AutoCloseable {
      */
     public static void together(Runnable sending) {
         Outbox.together(sending);
+    }
+
+    MemoryBudget budget() {
+        return budget;
     }
 
     EventLoopGroup group() {

@@ -83,9 +83,11 @@ final class Outbox {
     private void drain() {
         Outgoing outgoing = oldestFirst(newest.getAndSet(null));
         for (; outgoing != null; outgoing = outgoing.next) {
+            int queuedBytes = outgoing.command.bodyLength();
             if (outgoing.connection.write(outgoing.command, outgoing.call)) {
                 touched.add(outgoing.connection);
             }
+            outgoing.connection.flow().addResponseBytes(-queuedBytes);
         }
         for (Connection connection : touched) {
             connection.flush();

@@ -43,6 +43,15 @@ public interface RemotingChannel {
     boolean isWritable();
 
     /**
+     * Returns the flow control through which a server sends large responses.
+     *
+     * @throws UnsupportedOperationException if this package did not create the channel
+     */
+    default FlowControl flow() {
+        throw new UnsupportedOperationException("This channel has no flow control");
+    }
+
+    /**
      * Stops taking requests from this connection, at the latest after those received already. For
      * an owner who has too much of its work; pauses do not nest.
      */

@@ -30,6 +30,10 @@ public final class RemotingClient implements AutoCloseable {
     private final RemotingOptions options;
     private final LogLimiter logLimiter = new LogLimiter();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+
+    /** A client's memory is limited by the calls that it has in flight. */
+    private final MemoryBudget unlimited = new MemoryBudget(Long.MAX_VALUE);
+
     private volatile boolean closed;
 
     /**
@@ -92,7 +96,7 @@ public final class RemotingClient implements AutoCloseable {
             String host = address.getHostString();
             channel.pipeline().addLast(tls.newHandler(channel.alloc(), host, address.getPort()));
         }
-        Connection connection = new Connection(channel, handler, options, logLimiter);
+        Connection connection = new Connection(channel, handler, options, logLimiter, unlimited);
         channel.attr(CONNECTION).set(connection);
         connections.add(connection);
         channel.closeFuture().addListener(done -> connections.remove(connection));

@@ -3,6 +3,8 @@ package io.waystation.wire.net;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
@@ -25,6 +27,8 @@ public final class RemotingServer implements AutoCloseable {
 
     private final RequestHandler handler;
     private final RemotingOptions options;
+    private final MemoryBudget budget;
+    private final ConnectionLimit limit = ConnectionLimit.PROCESS;
     private final LogLimiter logLimiter = new LogLimiter();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final Channel listener;
@@ -38,6 +42,7 @@ public final class RemotingServer implements AutoCloseable {
             throws IOException {
         this.handler = handler;
         this.options = options;
+        budget = threads.budget();
         ChannelFuture bound = bootstrap(threads).bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException("cannot listen on " + address, bound.cause());
@@ -68,6 +73,7 @@ public final class RemotingServer implements AutoCloseable {
                 .channel(SocketKind.BEST.server())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .handler(new Admission())
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
@@ -92,7 +98,7 @@ public final class RemotingServer implements AutoCloseable {
             channel.close();
             return;
         }
-        Connection connection = new Connection(channel, handler, options, logLimiter);
+        Connection connection = new Connection(channel, handler, options, logLimiter, budget);
         connections.add(connection);
         channel.closeFuture().addListener(done -> connections.remove(connection));
         channel.pipeline().addLast(new TlsDetector(connection, options)).addLast(connection);
@@ -129,5 +135,24 @@ public final class RemotingServer implements AutoCloseable {
     public void close() {
         stopAccepting();
         Connection.closeAll(connections);
+    }
+
+    /** Refuses on the accepting thread, so that a burst cannot pile up open descriptors. */
+    private final class Admission extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object accepted) {
+            Channel channel = (Channel) accepted;
+            if (limit.tryAcquire()) {
+                channel.closeFuture().addListener(done -> limit.release());
+                context.fireChannelRead(channel);
+                return;
+            }
+            if (logLimiter.permits()) {
+                LOG.warn(
+                        "connection from {} refused: {}", channel.remoteAddress(), limit.refusal());
+            }
+            // The only way to close a channel that has no event loop yet.
+            channel.unsafe().closeForcibly();
+        }
     }
 }

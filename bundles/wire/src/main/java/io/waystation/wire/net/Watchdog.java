@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes a connection on which nothing arrives, or whose peer takes nothing. Looks a few times per
- * limit instead of noting the time of each message. On the connection's I/O thread only.
+ * Closes a connection on which nothing arrives, or whose peer takes nothing; much sooner if it
+ * holds memory that others are waiting for. Checks a few times per limit instead of noting the time
+ * of each message. On the connection's I/O thread only.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Watchdog {
@@ -17,17 +18,31 @@ final class Watchdog {
     private static final int LOOKS_PER_LIMIT = 4;
     private static final long CLOSE_MS = 1_000;
 
+    /** While its pool is exhausted, a transfer must advance this much in each period. */
+    private static final long PROGRESS_BYTES_MIN = 64 << 10;
+
+    private static final long PROGRESS_PERIOD_MS = 2_000;
+
     private final Connection connection;
     private final Channel channel;
     private final RemotingOptions options;
+    private final MemoryBudget budget;
     private final long periodMs;
     private @Nullable ScheduledFuture<?> timer;
     private boolean heard;
     private int silentLooks;
     private int stalledLooks;
     private long unsentBytes;
+    private boolean hasSent;
+    private boolean hasPartialFrame;
+    private boolean isProgressCheckScheduled;
 
-    Watchdog(Connection connection, Channel channel, RemotingOptions options) {
+    // What the peer has yet to transfer in the current period.
+    private long sendDueBytes;
+    private long receiveDueBytes;
+
+    Watchdog(Connection connection, Channel channel, RemotingOptions options, MemoryBudget budget) {
+        this.budget = budget;
         this.connection = connection;
         this.channel = channel;
         this.options = options;
@@ -41,18 +56,63 @@ final class Watchdog {
                                 this::look, periodMs, periodMs, TimeUnit.MILLISECONDS);
     }
 
-    /** Something arrived. */
-    void heard() {
+    void received(int bytes, boolean endsInsideFrame) {
         heard = true;
+        receiveDueBytes -= bytes;
+        hasPartialFrame = endsInsideFrame;
+        watchProgress();
+    }
+
+    void frameReceived() {
+        receiveDueBytes = 0;
+    }
+
+    /** This side has paused reading, so the peer is not to blame for an incomplete frame. */
+    void throttled() {
+        receiveDueBytes = 0;
+    }
+
+    void queued(int bytes) {
+        unsentBytes += bytes;
+        watchProgress();
+    }
+
+    void sent(long bytes) {
+        hasSent |= bytes > 0;
+        unsentBytes -= bytes;
+        sendDueBytes -= bytes;
+    }
+
+    private void watchProgress() {
+        if (!isProgressCheckScheduled
+                && (unsentBytes > 0 || hasPartialFrame)
+                && connection.isOpen()) {
+            isProgressCheckScheduled = true;
+            sendDueBytes = Math.min(unsentBytes, PROGRESS_BYTES_MIN);
+            receiveDueBytes = hasPartialFrame ? PROGRESS_BYTES_MIN : 0;
+            channel.eventLoop()
+                    .schedule(this::checkProgress, PROGRESS_PERIOD_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void checkProgress() {
+        isProgressCheckScheduled = false;
+        if (sendDueBytes > 0 && budget.responses.isExhausted()) {
+            connection.reject("it does not read its responses, and the memory budget is exhausted");
+        } else if (receiveDueBytes > 0 && budget.requests.isExhausted()) {
+            connection.reject(
+                    "it does not complete its request, and the memory budget is exhausted");
+        } else {
+            watchProgress();
+        }
     }
 
     private void look() {
         // A connection that is not read from cannot be heard.
         silentLooks = heard || connection.isPaused() ? 0 : silentLooks + 1;
         heard = false;
-        long unsent = channel.isWritable() ? 0 : channel.bytesBeforeWritable();
-        stalledLooks = unsent > 0 && unsent >= unsentBytes ? stalledLooks + 1 : 0;
-        unsentBytes = unsent;
+        stalledLooks = unsentBytes > 0 && !hasSent ? stalledLooks + 1 : 0;
+        hasSent = false;
         if (silentLooks * periodMs >= options.idleMs()) {
             connection.reject("nothing received for " + options.idleMs() + " ms");
         } else if (stalledLooks * periodMs >= options.stallMs()) {

@@ -2,6 +2,8 @@ package io.waystation.wire.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelProgressiveFuture;
+import io.netty.channel.ChannelProgressiveFutureListener;
 import io.waystation.wire.FrameCodec;
 import io.waystation.wire.RemotingCommand;
 
@@ -19,10 +21,14 @@ final class WriteBatch {
     private static final int BATCH_BYTES_MAX = 64 * 1024;
 
     private final ChannelHandlerContext context;
+    private final FlowControl flow;
+    private final Watchdog watchdog;
     private int expectedBytes = BATCH_BYTES_MIN;
     private @Nullable ByteBuf batch;
 
-    WriteBatch(ChannelHandlerContext context) {
+    WriteBatch(ChannelHandlerContext context, FlowControl flow, Watchdog watchdog) {
+        this.flow = flow;
+        this.watchdog = watchdog;
         this.context = context;
     }
 
@@ -46,7 +52,7 @@ final class WriteBatch {
         } else {
             FrameCodec.encodeHead(command, out);
             writeBatch();
-            context.write(command.body(), context.voidPromise());
+            write(command.body());
         }
     }
 
@@ -56,7 +62,7 @@ final class WriteBatch {
         if (out != null) {
             int used = out.readableBytes();
             expectedBytes = Math.min(BATCH_BYTES_MAX, Math.max(BATCH_BYTES_MIN, used + used / 4));
-            context.write(out, context.voidPromise());
+            write(out);
         }
     }
 
@@ -70,6 +76,41 @@ final class WriteBatch {
         batch = null;
         if (out != null) {
             out.release();
+        }
+    }
+
+    private void write(ByteBuf buffer) {
+        flow.addResponseBytes(buffer.capacity());
+        watchdog.queued(buffer.readableBytes());
+        context.write(buffer, context.newProgressivePromise().addListener(new Write(buffer)));
+    }
+
+    /** Follows one buffer into the socket. */
+    private final class Write implements ChannelProgressiveFutureListener {
+        private final int length;
+        private final int capacity;
+        private long written;
+
+        Write(ByteBuf buffer) {
+            length = buffer.readableBytes();
+            capacity = buffer.capacity();
+        }
+
+        @Override
+        public void operationProgressed(
+                ChannelProgressiveFuture future, long progress, long total) {
+            watchdog.sent(progress - written);
+            written = progress;
+        }
+
+        @Override
+        public void operationComplete(ChannelProgressiveFuture future) {
+            watchdog.sent(length - written);
+            written = length;
+            flow.sent(capacity);
+            if (!future.isSuccess() && context.channel().isOpen()) {
+                context.pipeline().fireExceptionCaught(future.cause());
+            }
         }
     }
 }

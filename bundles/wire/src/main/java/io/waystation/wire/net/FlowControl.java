@@ -1,0 +1,210 @@
+package io.waystation.wire.net;
+
+import io.netty.channel.EventLoop;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+/**
+ * Keeps one connection within its {@link MemoryBudget}. Large responses are built only as fast as
+ * the peer reads them, and reading pauses while the connection holds memory that is exhausted.
+ *
+ * <p>Public methods are thread-safe and do not block; the others run on the I/O thread.
+ */
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class FlowControl {
+    /** No large response is built while this much is unsent. */
+    private static final int WINDOW_BYTES = 1 << 20;
+
+    /** A connection that holds no more than this is never paused. */
+    private static final int SMALL_BYTES = 32 << 10;
+
+    private static final int SCARCE_RESPONSE_BYTES = 256 << 10;
+    private static final int DEFERRED_MAX = 16_384;
+
+    /** How often a waiting connection checks for memory that others have released. */
+    private static final long POLL_MS = 10;
+
+    private final Connection connection;
+    private final EventLoop loop;
+    private final MemoryBudget budget;
+    private final MemoryBudget.Account requests;
+    private final MemoryBudget.Account responses;
+    private final Queue<Deferred> deferred = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger deferredCount = new AtomicInteger();
+    private boolean isTaskRunning;
+    private boolean isPollScheduled;
+    private int partialBytes;
+    private boolean isOverdraftUsed;
+
+    FlowControl(Connection connection, EventLoop loop, MemoryBudget budget) {
+        this.connection = connection;
+        this.loop = loop;
+        this.budget = budget;
+        requests = new MemoryBudget.Account(budget.requests);
+        responses = new MemoryBudget.Account(budget.responses);
+    }
+
+    /** Returns whether there is memory for a large response now. */
+    public boolean hasRoom() {
+        return !budget.responses.isExhausted()
+                && responses.bytes() < (budget.responses.isScarce() ? SMALL_BYTES : WINDOW_BYTES);
+    }
+
+    /**
+     * Returns whether a new request must be {@linkplain #defer deferred}, for memory or for its
+     * turn.
+     */
+    public boolean isCongested() {
+        return deferredCount.get() > 0 || !hasRoom();
+    }
+
+    /** Returns the size to aim for in a response: less than wanted while memory is scarce. */
+    public int responseBytes(int wanted) {
+        return budget.responses.isScarce() ? Math.min(wanted, SCARCE_RESPONSE_BYTES) : wanted;
+    }
+
+    /**
+     * Runs a task that builds a large response once there is room. Tasks run one at a time, in
+     * order; they are dropped when the connection closes.
+     *
+     * @param executor starts a runnable, or returns false to be tried again later
+     * @return false if too many tasks wait; this one will not run
+     */
+    public boolean defer(Predicate<Runnable> executor, Runnable task) {
+        if (deferredCount.incrementAndGet() > DEFERRED_MAX) {
+            deferredCount.decrementAndGet();
+            return false;
+        }
+        deferred.add(new Deferred(executor, task));
+        post(this::runNext);
+        return true;
+    }
+
+    /** Accounts for a request body that a handler retains; a negative value releases it. */
+    public void addRequestBytes(long delta) {
+        requests.add(delta);
+    }
+
+    /** Accounts for a response that is being built; a negative value releases it. */
+    public void addResponseBytes(long delta) {
+        responses.add(delta);
+    }
+
+    /** Bytes were read; an incomplete frame now takes the given memory. */
+    void received(int newPartialBytes) {
+        requests.add(newPartialBytes - partialBytes);
+        partialBytes = newPartialBytes;
+        throttle();
+    }
+
+    void frameReceived() {
+        isOverdraftUsed = true;
+    }
+
+    /** A buffer has been written to the socket. */
+    void sent(int bytes) {
+        responses.add(-bytes);
+        runNext();
+    }
+
+    void close() {
+        requests.close();
+        responses.close();
+        releaseOverdraft();
+        deferred.clear();
+    }
+
+    private void throttle() {
+        boolean isThrottled = connection.isOpen() && mustPause();
+        connection.throttle(isThrottled);
+        if (isThrottled) {
+            pollLater();
+        }
+    }
+
+    private boolean mustPause() {
+        if (responses.bytes() > SMALL_BYTES && budget.responses.isExhausted()) {
+            return true;
+        }
+        if (requests.bytes() <= SMALL_BYTES || !budget.requests.isExhausted()) {
+            releaseOverdraft();
+            return false;
+        }
+        if (requests.bytes() - partialBytes > SMALL_BYTES) {
+            return true;
+        }
+        // Incomplete frames could fill the pool for ever, so they take turns to complete.
+        if (budget.overdraft.compareAndSet(null, this)) {
+            isOverdraftUsed = false;
+        } else if (isOverdraftUsed) {
+            releaseOverdraft();
+        }
+        return budget.overdraft.get() != this;
+    }
+
+    private void releaseOverdraft() {
+        if (budget.overdraft.get() == this) {
+            budget.overdraft.set(null);
+        }
+    }
+
+    private void runNext() {
+        Deferred next = isTaskRunning ? null : deferred.peek();
+        if (next == null || !connection.isOpen()) {
+            return;
+        }
+        isTaskRunning = hasRoom() && next.executor.test(() -> run(next));
+        if (!isTaskRunning) {
+            pollLater();
+        }
+    }
+
+    /** Runs on the task's executor, where other connections may have taken the room meanwhile. */
+    private void run(Deferred next) {
+        try {
+            if (hasRoom() && deferred.remove(next)) {
+                deferredCount.decrementAndGet();
+                next.task.run();
+            }
+        } finally {
+            post(
+                    () -> {
+                        isTaskRunning = false;
+                        runNext();
+                    });
+        }
+    }
+
+    private void pollLater() {
+        if (!isPollScheduled) {
+            isPollScheduled = true;
+            loop.schedule(this::poll, POLL_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void poll() {
+        isPollScheduled = false;
+        throttle();
+        runNext();
+    }
+
+    private void post(Runnable task) {
+        if (!loop.isShuttingDown()) {
+            loop.execute(task);
+        }
+    }
+
+    private static final class Deferred {
+        final Predicate<Runnable> executor;
+        final Runnable task;
+
+        Deferred(Predicate<Runnable> executor, Runnable task) {
+            this.executor = executor;
+            this.task = task;
+        }
+    }
+}

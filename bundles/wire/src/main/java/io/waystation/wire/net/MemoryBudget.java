@@ -1,0 +1,87 @@
+package io.waystation.wire.net;
+
+import io.netty.util.internal.PlatformDependent;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Buffer memory that connections share: one half for requests and one for responses, so that slow
+ * consumers cannot block producers. {@link FlowControl} enforces it. Thread-safe.
+ */
+public final class MemoryBudget {
+    /** The rest is for replication, the stores, and the allocator's overhead. */
+    private static final MemoryBudget PROCESS =
+            new MemoryBudget(PlatformDependent.maxDirectMemory() / 3);
+
+    final Pool requests;
+    final Pool responses;
+
+    /** The one connection that may complete a frame while the request pool is exhausted. */
+    final AtomicReference<@Nullable FlowControl> overdraft = new AtomicReference<>();
+
+    /** Creates a budget of the given total size. */
+    public MemoryBudget(long bytes) {
+        if (bytes < 2) {
+            throw new IllegalArgumentException("The memory budget is too small: " + bytes);
+        }
+        requests = new Pool(bytes / 2);
+        responses = new Pool(bytes / 2);
+    }
+
+    /** Returns the default budget of all servers in this process: a third of its direct memory. */
+    public static MemoryBudget ofProcess() {
+        return PROCESS;
+    }
+
+    /** Returns the bytes in use, which can exceed the budget by the frames being completed. */
+    public long usedBytes() {
+        return requests.used.get() + responses.used.get();
+    }
+
+    static final class Pool {
+        private final long limit;
+        private final AtomicLong used = new AtomicLong();
+
+        Pool(long limit) {
+            this.limit = limit;
+        }
+
+        boolean isScarce() {
+            return used.get() >= limit / 2;
+        }
+
+        boolean isExhausted() {
+            return used.get() >= limit;
+        }
+    }
+
+    /** One connection's share of a pool. Closing returns all of it, so nothing can leak. */
+    static final class Account {
+        private static final long CLOSED = Long.MIN_VALUE / 2;
+
+        private final Pool pool;
+        private final AtomicLong bytes = new AtomicLong();
+
+        Account(Pool pool) {
+            this.pool = pool;
+        }
+
+        void add(long delta) {
+            if (delta != 0 && bytes.getAndAdd(delta) > CLOSED / 2) {
+                pool.used.addAndGet(delta);
+            }
+        }
+
+        long bytes() {
+            return bytes.get();
+        }
+
+        /** Must be called only once. */
+        void close() {
+            pool.used.addAndGet(-bytes.getAndSet(CLOSED));
+        }
+    }
+}
