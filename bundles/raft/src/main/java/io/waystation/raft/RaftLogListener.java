@@ -35,9 +35,10 @@ public interface RaftLogListener {
     void following(NodeId leader, long term);
 
     /**
-     * The leader no longer keeps what this member lacks: it gets nothing more. A copy of another
-     * member's log and state can take the place of this one's, under another number. Told again and
-     * again while it is so.
+     * The leader no longer keeps what this member lacks, or has other frames than this member
+     * applied before the group began: it gets nothing more. A copy of another member's log and
+     * state can take the place of this one's, under another number. Told again and again while it
+     * is so.
      */
     void behind(NodeId leader);
 

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import io.waystation.raft.RaftMember;
 import io.waystation.raft.RaftTimes;
 import io.waystation.raft.rpc.GroupChannel;
+import io.waystation.raft.rpc.LogOwner;
 import io.waystation.raft.rpc.MemberOptions;
 import io.waystation.raft.rpc.PeerIds;
 import io.waystation.spi.NodeId;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * A member that SOFAJRaft runs, with its channel and its threads. Thread-safe.
@@ -74,7 +74,7 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
      * @param voters when its log is new; none when it joins a group that there is
      * @param snapshotUri for the snapshots' storage
      * @param snapshotFrames fewer frames than that since the last one make no snapshot; 0 for any
-     * @param whenBehind as for {@link GroupChannel}
+     * @param owner as for {@link GroupChannel}
      */
     record Setup(
             String name,
@@ -83,11 +83,11 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
             RaftTimes times,
             String snapshotUri,
             int snapshotFrames,
-            @Nullable Consumer<NodeId> whenBehind) {}
+            @Nullable LogOwner owner) {}
 
     SofaMember(Setup setup, GroupServices services, StateMachine machine, NodeTransport transport) {
         this.workers = workers("raft-" + setup.name());
-        this.channel = new GroupChannel(transport, setup.name(), workers, setup.whenBehind());
+        this.channel = new GroupChannel(transport, setup.name(), workers, setup.owner());
         PeerId self = PeerIds.of(setup.self());
         // Stays there for good: a start looks for it, and may be of another of the node's groups.
         NodeManager.getInstance().addAddress(self.getEndpoint());
@@ -143,7 +143,7 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
         member.setSnapshotLogIndexMargin(setup.snapshotFrames());
         member.setRpcConnectTimeoutMs(electionMs);
         member.setRpcDefaultTimeout(RPC_TIMEOUTS * electionMs);
-        if (setup.whenBehind() != null) {
+        if (setup.owner() != null) {
             member.setRpcInstallSnapshotTimeout(RPC_TIMEOUTS * electionMs);
         }
         member.setRpcProcessorThreadPoolSize(WORKERS);

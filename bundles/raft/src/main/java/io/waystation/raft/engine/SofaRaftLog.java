@@ -99,7 +99,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
                                 options.times(),
                                 "mark",
                                 MARK_FRAMES,
-                                listener::behind),
+                                new InheritedLogGuard(log, frames, listener)),
                         new GroupServices(
                                 new MessageLogStorage(log, new StampedForm(), frames), votes, mark),
                         this,

@@ -29,7 +29,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 /**
  * One group's calls between its members, in both directions, over one channel between nodes. A call
@@ -90,16 +89,12 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
 
     /**
      * @param workers bounded; for what must not run on the transport's threads
-     * @param whenBehind told, on a worker and again and again, of a leader that no longer keeps
-     *     what this member lacks; null where it gets a snapshot
+     * @param owner null for a member that catches up from snapshots
      */
     public GroupChannel(
-            NodeTransport transport,
-            String name,
-            Executor workers,
-            @Nullable Consumer<NodeId> whenBehind) {
+            NodeTransport transport, String name, Executor workers, @Nullable LogOwner owner) {
         this.workers = workers;
-        this.requests = new Requests(workers, whenBehind);
+        this.requests = new Requests(workers, owner);
         this.sweeper =
                 Executors.newSingleThreadScheduledExecutor(
                         task -> {

@@ -32,23 +32,25 @@ import java.util.stream.Stream;
 /** Hands other members' requests to SOFAJRaft's processors. Thread-safe; never blocks. */
 final class Requests {
     private final Executor workers;
+    private final @Nullable LogOwner owner;
     private final AppendEntriesRequestProcessor appends;
     private final Map<String, RpcProcessor<?>> processors;
     private final Map<NodeId, PeerConnection> connections = new ConcurrentHashMap<>();
 
     /**
-     * @param whenBehind as for {@link GroupChannel}
+     * @param owner as for {@link GroupChannel}
      */
-    Requests(Executor workers, @Nullable Consumer<NodeId> whenBehind) {
+    Requests(Executor workers, @Nullable LogOwner owner) {
         this.workers = workers;
+        this.owner = owner;
         this.appends = new AppendEntriesRequestProcessor(workers);
         this.processors =
                 Stream.<RpcProcessor<?>>of(
                                 appends,
                                 new RequestVoteRequestProcessor(workers),
-                                whenBehind == null
+                                owner == null
                                         ? new InstallSnapshotRequestProcessor(workers)
-                                        : new BehindProcessor(workers, whenBehind),
+                                        : new BehindProcessor(workers, owner::behind),
                                 new GetFileRequestProcessor(workers),
                                 new TimeoutNowRequestProcessor(workers),
                                 new ReadIndexRequestProcessor(workers),
@@ -65,10 +67,22 @@ final class Requests {
         Connection connection = connections.computeIfAbsent(from, node -> new PeerConnection());
         Exchange exchange = new Exchange(from, connection, respond);
         try {
-            executorOf(request).execute(() -> handle(processor, exchange, request));
+            executorOf(request)
+                    .execute(
+                            () -> {
+                                if (isAdmitted(from, request)) {
+                                    handle(processor, exchange, request);
+                                }
+                            });
         } catch (RejectedExecutionException overloaded) {
             respond.accept(refusal(RaftError.EBUSY, "too many requests"));
         }
+    }
+
+    private boolean isAdmitted(NodeId from, Message request) {
+        return owner == null
+                || !(request instanceof AppendEntriesRequest append)
+                || owner.admits(from, append);
     }
 
     /** What a leader appends is handled in the order in which it came. */

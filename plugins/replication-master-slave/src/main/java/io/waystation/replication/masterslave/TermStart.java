@@ -48,7 +48,8 @@ final class TermStart {
 
     /** Whether a log has nothing but what the master before had, too. */
     private static boolean isOfLastMaster(Term last, Term now) {
-        return last.number() + 1 == now.number();
+        // Numbers restart at a change of strategy; the unclean election adds one generation.
+        return last.number() + 1 == now.number() && now.generation() - last.generation() <= 1;
     }
 
     /**

@@ -20,6 +20,7 @@ import io.waystation.replication.masterslave.Message.Rebuild;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.mastership.Reach;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 import io.waystation.spi.replication.ReplicationStrategy;
@@ -47,6 +48,22 @@ class MasterTest {
         refuses(master);
         master.follow(C, TERM_3);
         assertEquals(List.of("committed 3", "master 0.0.3"), master.takeTold());
+    }
+
+    @Test
+    void afterAnUncleanElectionKeepsOnlyATailOfThePreviousMaster() {
+        assertFalse(quarantinesTailOfTerm1(Term.of(0, 1, 2)));
+        assertTrue(quarantinesTailOfTerm1(Term.of(0, 1, 3)));
+        assertTrue(
+                quarantinesTailOfTerm1(Term.of(0, 3, 2)),
+                "a change of strategy restarts term numbers");
+    }
+
+    private static boolean quarantinesTailOfTerm1(Term elected) {
+        ReplicaFixture master = new ReplicaFixture(new SyncStrategy(), DEGRADE, TERM_1);
+        master.reach = new Reach(1L << 36, 1L << 37);
+        master.decide(elected, A, Set.of(A));
+        return master.takeTold().contains("kept 1 of 0.0.1");
     }
 
     @Test

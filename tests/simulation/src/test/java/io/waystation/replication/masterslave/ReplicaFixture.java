@@ -56,6 +56,7 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
     final Replica replica;
     boolean hasRoomInQuarantine = true;
     boolean holdsLease = true;
+    Reach reach = Reach.ANY;
     private final EventLoop loop = new EventLoop();
     private final SimulatedClock clock = new SimulatedClock(loop);
     private final BatchBuilder builder = new BatchBuilder(1024);
@@ -115,7 +116,7 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
                         Map.of(A, 1L, B, 2L, C, 3L),
                         options,
                         Era.FIRST,
-                        Reach.ANY));
+                        reach));
         pass(1);
     }
 

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Operator actions on {@link ThreeBrokers}. Each returns when it has taken effect. */
@@ -75,7 +74,7 @@ final class GroupOperator {
     }
 
     void addReplica(NodeId node) {
-        List<NodeId> members = new ArrayList<>(controller.group().members());
+        List<NodeId> members = new ArrayList<>(brokers.members());
         members.add(node);
         brokers.want(members);
         brokers.start(node);
@@ -85,10 +84,10 @@ final class GroupOperator {
 
     /** Removes a running replica and deletes its data. */
     void removeReplica(NodeId node) throws IOException {
-        List<NodeId> members = new ArrayList<>(controller.group().members());
+        List<NodeId> members = new ArrayList<>(brokers.members());
         members.remove(node);
         if (brokers.awaitSettled().equals(node)) {
-            handOver(members.getFirst());
+            handOver(members.stream().filter(brokers.there()::contains).findFirst().orElseThrow());
         }
         brokers.want(members);
         awaitMembers(members);
@@ -97,10 +96,17 @@ final class GroupOperator {
         brokers.awaitSettled();
     }
 
+    /** An unreachable member may lack its vote until it returns. */
     private void awaitMembers(List<NodeId> members) {
         brokers.await(
                 "members " + members,
-                () -> Set.copyOf(controller.group().members()).equals(Set.copyOf(members)));
+                () -> {
+                    List<NodeId> actual = controller.group().members();
+                    return members.containsAll(actual)
+                            && members.stream()
+                                    .filter(brokers.there()::contains)
+                                    .allMatch(actual::contains);
+                });
     }
 
     /** Sends numbered messages to the master, retrying each until it is acknowledged. */

@@ -1,5 +1,7 @@
 package io.waystation.simulation.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.waystation.spi.NodeId;
 
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,31 @@ class RaftAfterUncleanElectionTest {
             operator.handOver(N3);
 
             operator.assertStored(N3, TOPIC, expected);
+        }
+    }
+
+    @Test
+    void theOverruledMasterQuarantinesItsMessagesAndIsRebuilt(@TempDir Path directory)
+            throws Exception {
+        try (ThreeBrokers brokers = GroupOperator.startBrokers(directory)) {
+            GroupOperator operator = new GroupOperator(brokers);
+            Map<Long, String> expected = operator.send(TOPIC, "before", 1);
+            operator.changeStrategy("async");
+            brokers.kill(N2);
+            brokers.kill(N3);
+            operator.send(TOPIC, "overruled", 30);
+            brokers.kill(N1);
+            brokers.start(N2);
+            brokers.start(N3);
+            operator.electUnclean(N2);
+            operator.changeStrategy("raft");
+            expected.putAll(operator.send(TOPIC, "raft", 3));
+
+            brokers.start(N1);
+            brokers.awaitEqual();
+
+            operator.assertStored(N1, TOPIC, expected);
+            assertEquals(30, brokers.quarantined(N1));
         }
     }
 }

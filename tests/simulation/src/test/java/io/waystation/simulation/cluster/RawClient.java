@@ -128,6 +128,11 @@ final class RawClient implements AutoCloseable {
         }
     }
 
+    /** Makes a master apply its retention policy now. */
+    void applyRetention() throws Exception {
+        call(RemotingCommand.request(RequestCode.DELETE_EXPIRED_COMMITLOG)).release();
+    }
+
     /** Of queue 0: the first that is not trimmed. */
     long minOffset(String topic) throws Exception {
         RemotingCommand answer =

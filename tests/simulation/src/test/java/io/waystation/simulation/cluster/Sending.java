@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** One client that sends one message after the other until it is closed. */
 final class Sending implements AutoCloseable {
-    private static final int TIMEOUT_MS = 180_000;
+    private static final int TIMEOUT_MS = (int) TimeUnit.SECONDS.toMillis(ThreeBrokers.WAIT_S);
 
     private final Waystation client;
     private final Producer producer;

@@ -57,7 +57,7 @@ final class ThreeBrokers implements AutoCloseable {
     private static final long MASTER_ID = 0;
 
     /** Only against waiting for ever. */
-    private static final long WAIT_S = Long.getLong("waystation.waitS", 180);
+    static final long WAIT_S = Long.getLong("waystation.waitS", 180);
 
     /** Who is connected stays in sync though the machine stands still for a while. */
     private static final GroupOptions PATIENT =
@@ -187,6 +187,11 @@ final class ThreeBrokers implements AutoCloseable {
     void want(List<NodeId> nodes) {
         members = nodes;
         controller.want(nodes);
+    }
+
+    /** The desired members. */
+    List<NodeId> members() {
+        return members;
     }
 
     /** The group as it is to be, and as it was decided. */
