@@ -46,6 +46,10 @@ public final class Reaches {
         NodeId master = group.master();
         LogEnd end = master == null ? null : ends.get(master);
         long limit = group.reach().limit();
+        if (end != null && end.position() >= limit) {
+            // The log has continued after the hole of a site failover.
+            return new ExtendReach(group.group(), end.position() + HEADROOM);
+        }
         boolean isDue =
                 end != null && limit != Reach.ANY.limit() && limit - end.position() < HEADROOM / 2;
         return isDue ? new ExtendReach(group.group(), limit + HEADROOM / 2) : null;

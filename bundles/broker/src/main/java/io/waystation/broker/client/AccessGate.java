@@ -18,9 +18,9 @@ import io.waystation.wire.net.RequestHandler;
 final class AccessGate implements RequestHandler {
     private final ClientAccess access;
     private final SeenClients clients;
-    private final BrokerRequests requests;
+    private final SiteFilter requests;
 
-    AccessGate(ClientAccess access, SeenClients clients, BrokerRequests requests) {
+    AccessGate(ClientAccess access, SeenClients clients, SiteFilter requests) {
         this.access = access;
         this.clients = clients;
         this.requests = requests;

@@ -14,6 +14,7 @@ import io.waystation.broker.jms.JmsService;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.limits.SetAside;
 import io.waystation.broker.replica.StoreCopies;
+import io.waystation.broker.site.OpenReplica;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -110,8 +111,10 @@ public final class Broker implements AutoCloseable {
             executor = environment.executor(name, EXECUTOR_TASKS_MAX);
             timers = environment.executor(name + "-timers", EXECUTOR_TASKS_MAX);
             readers = new ReaderPool(node.threads().readers());
-            routes = new RoutePublisher(node.routes(), options, port.endpoint());
+
             engine = new GroupEngine(setup(storeHost), store, environment, executor, new Events());
+            engine.site().fence().configure(node.site());
+            routes = new RoutePublisher(node.routes(), options, port.endpoint(), engine);
             ZoneRule zones =
                     new ZoneRule(
                             options.zone(), node.clientZones(), node.routes(), engine::isMaster);
@@ -136,12 +139,7 @@ public final class Broker implements AutoCloseable {
             resends = new SendDeduplicator(engine, storeHost, clock);
             forwarder =
                     new SendForwarder(
-                            options,
-                            node.routes(),
-                            engine::isMaster,
-                            clock,
-                            timers,
-                            node.threads().io());
+                            options, node.routes(), engine, clock, timers, node.threads().io());
             jms = new JmsService(engine, environment, executor);
             jmsHome =
                     new JmsHome(
@@ -154,15 +152,18 @@ public final class Broker implements AutoCloseable {
                     new AccessGate(
                             node.access(),
                             clients,
-                            new BrokerRequests(
-                                    context,
-                                    sessions,
-                                    new SendProcessor(context, sessions, resends, forwarder),
-                                    pulls,
-                                    pops,
-                                    transactions,
-                                    new ReplicationProcessor(context, timers),
-                                    new JmsProcessor(jms, jmsHome, node.access())));
+                            new SiteFilter(
+                                    engine.site().fence(),
+                                    new BrokerRequests(
+                                            context,
+                                            sessions,
+                                            new SendProcessor(
+                                                    context, sessions, resends, forwarder),
+                                            pulls,
+                                            pops,
+                                            transactions,
+                                            new ReplicationProcessor(context, timers),
+                                            new JmsProcessor(jms, jmsHome, node.access()))));
             home =
                     options.replicas().isAlone()
                             ? null
@@ -240,6 +241,10 @@ public final class Broker implements AutoCloseable {
      */
     public void beginHandOver() {
         handOver.begin();
+    }
+
+    OpenReplica replica() {
+        return new OpenReplica(engine, store, endpoint());
     }
 
     public GroupStatus status() {
@@ -374,8 +379,17 @@ public final class Broker implements AutoCloseable {
             }
             jms.start();
             jmsHome.start(term);
-            routes.master(term, engine);
+            routes.master(term);
             ready();
+        }
+
+        @Override
+        public void onSiteChange() {
+            routes.siteChanged();
+            if (engine.site().isStandby()) {
+                jmsHome.start(engine.status().term());
+                ready();
+            }
         }
 
         @Override

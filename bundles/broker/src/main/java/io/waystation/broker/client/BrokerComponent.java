@@ -1,5 +1,6 @@
 package io.waystation.broker.client;
 
+import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.mastership.MastershipProvider;
@@ -8,6 +9,7 @@ import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.route.ClientNetworks;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.store.GroupBackups;
 import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.spi.transport.NodeTransport;
@@ -51,6 +53,7 @@ public final class BrokerComponent {
     private final NodeGroups groups;
     private final BundleContext context;
     private final ServiceRegistration<GroupBackups> backups;
+    private final ServiceRegistration<SiteGroups> sites;
     private final ServiceRegistration<GroupQuarantines> quarantines;
     private @Nullable ServiceRegistration<BrokerComponent> registration;
     private boolean isClosed;
@@ -80,17 +83,30 @@ public final class BrokerComponent {
                         new ThreadEnvironment(
                                 (name, e) -> LOG.error("A task of {} failed", name, e),
                                 transport.features()),
-                        threads);
+                        threads,
+                        site(settings));
         try {
             groups = new NodeGroups(new HostedGroups(settings), node, this::ready);
         } catch (RuntimeException e) {
             threads.close();
             throw e;
         }
+        SiteGroups replicas = () -> groups.all().stream().map(HostedGroup::site).toList();
+        sites = context.registerService(SiteGroups.class, replicas, null);
         backups = context.registerService(GroupBackups.class, new HostedBackups(groups), null);
         quarantines =
                 context.registerService(
                         GroupQuarantines.class, new HostedQuarantines(groups), null);
+    }
+
+    private static SiteSetup site(BrokerSettings settings) {
+        boolean hasPeer = settings.dr_nodes().length > 0;
+        return new SiteSetup(
+                settings.dr_site(),
+                hasPeer ? settings.dr_primary() : settings.dr_site(),
+                hasPeer,
+                settings.dr_startupWaitMs(),
+                settings.dr_witness().length > 0);
     }
 
     /** Says that all groups have done their part: what the launcher waits for. */
@@ -132,6 +148,7 @@ public final class BrokerComponent {
 
     @Deactivate
     public void close() {
+        sites.unregister();
         backups.unregister();
         quarantines.unregister();
         synchronized (this) {

@@ -84,4 +84,19 @@ public @interface BrokerSettings {
 
     /** After this a half message is given up though nobody could be asked. */
     int broker_transaction_hoursMax() default 72;
+
+    /** Name of this node's site; empty without disaster recovery. */
+    String dr_site() default "";
+
+    /** The site that writes to a group that has never been linked. */
+    String dr_primary() default "";
+
+    /** The nodes of both sites; empty if there is no link. */
+    String[] dr_nodes() default {};
+
+    /** The witness's address, if there is one. */
+    String[] dr_witness() default {};
+
+    /** How long a restarted primary waits for the other site. */
+    long dr_startupWaitMs() default 30_000;
 }

@@ -1,7 +1,11 @@
 package io.waystation.broker.client;
 
+import io.waystation.broker.site.HostedSite;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.replication.ReplicationStrategy;
+import io.waystation.spi.site.SiteGroup;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +29,7 @@ public final class HostedGroup implements AutoCloseable {
     private final BrokerOptions options;
     private final NodeServices node;
     private final SerialExecutor executor;
+    private final HostedSite site;
     private final Set<ReplicationStrategy> strategies = new LinkedHashSet<>();
     private @Nullable Broker broker;
     private boolean isClosed;
@@ -38,10 +43,37 @@ public final class HostedGroup implements AutoCloseable {
     public HostedGroup(BrokerOptions options, NodeServices node, Consumer<String> whenReady) {
         this.options = options;
         this.node = node;
-        Broker first = open();
-        first.whenReady(() -> whenReady.accept(options.group() + "@" + first.endpoint()));
-        broker = first;
+        site =
+                new HostedSite(
+                        new HostedSite.Options(
+                                options.group(),
+                                options.members(),
+                                options.folder(),
+                                options.replicas().quarantineBytesMax()),
+                        node.stores(),
+                        node.environment().features(),
+                        new SeedHost());
+        if (site.isRetired()) {
+            LOG.warn(
+                    "Group {} stays closed until the DR link has finished seeding it",
+                    options.group());
+            whenReady.accept(
+                    options.group()
+                            + "@"
+                            + options.advertisedHost()
+                            + ":"
+                            + options.bind().getPort());
+        } else {
+            Broker first = open();
+            first.whenReady(() -> whenReady.accept(options.group() + "@" + first.endpoint()));
+            broker = first;
+        }
         executor = node.environment().executor("group-" + options.group() + "-lives", TASKS_MAX);
+    }
+
+    /** Returns this replica as a DR link sees it. */
+    public SiteGroup site() {
+        return site;
     }
 
     BrokerOptions options() {
@@ -94,14 +126,20 @@ public final class HostedGroup implements AutoCloseable {
         }
         executor.close();
         if (last != null) {
-            last.close();
+            close(last);
         }
     }
 
     private Broker open() {
         Broker opened = new Broker(options, node);
         opened.whenRebuilt(() -> executor.execute(this::replace));
+        site.opened(opened.replica());
         return opened;
+    }
+
+    private void close(Broker closing) {
+        site.closing();
+        closing.close();
     }
 
     private void replace() {
@@ -111,7 +149,7 @@ public final class HostedGroup implements AutoCloseable {
             broker = null;
         }
         if (old != null) {
-            old.close();
+            close(old);
             reopen();
         }
     }
@@ -120,7 +158,7 @@ public final class HostedGroup implements AutoCloseable {
         try {
             Broker next = open();
             if (!use(next)) {
-                next.close();
+                close(next);
             }
         } catch (RuntimeException e) {
             LOG.error(
@@ -140,5 +178,25 @@ public final class HostedGroup implements AutoCloseable {
         strategies.forEach(next::attach);
         LOG.info("Group {} is open again", options.group());
         return true;
+    }
+
+    private final class SeedHost implements HostedSite.Host {
+        @Override
+        public void closeBroker() {
+            Broker old;
+            synchronized (HostedGroup.this) {
+                old = broker;
+                broker = null;
+            }
+            if (old == null) {
+                throw new WaystationException(Category.RETRY, "The replica is being reopened");
+            }
+            close(old);
+        }
+
+        @Override
+        public void openBroker() {
+            executor.execute(HostedGroup.this::reopen);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.waystation.broker.client;
 
 import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.GroupStatus;
 import io.waystation.spi.env.NodeClock;
 
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ final class MastershipHandOver {
     void begin() {
         if (home == null
                 || asked != null
-                || !engine.isMaster()
+                || engine.status().role() != GroupStatus.Role.MASTER
                 || engine.status().inSync().size() < 2) {
             return;
         }

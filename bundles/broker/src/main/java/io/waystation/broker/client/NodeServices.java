@@ -1,5 +1,6 @@
 package io.waystation.broker.client;
 
+import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.mastership.MastershipProvider;
@@ -22,4 +23,27 @@ public record NodeServices(
         NodeTransport transport,
         MastershipProvider controllers,
         NodeEnvironment environment,
-        NodeThreads threads) {}
+        NodeThreads threads,
+        SiteSetup site) {
+    /** Creates the services of a node without disaster recovery. */
+    public NodeServices(
+            GroupStoreProvider stores,
+            RouteRegistry routes,
+            ClientZones clientZones,
+            ClientAccess access,
+            NodeTransport transport,
+            MastershipProvider controllers,
+            NodeEnvironment environment,
+            NodeThreads threads) {
+        this(
+                stores,
+                routes,
+                clientZones,
+                access,
+                transport,
+                controllers,
+                environment,
+                threads,
+                SiteSetup.NONE);
+    }
+}

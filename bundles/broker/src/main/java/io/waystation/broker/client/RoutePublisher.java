@@ -1,6 +1,7 @@
 package io.waystation.broker.client;
 
 import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.GroupStatus;
 import io.waystation.broker.group.Names;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.spi.Term;
@@ -19,19 +20,37 @@ final class RoutePublisher {
     private final RouteRegistry registry;
     private final BrokerOptions options;
     private final String address;
+    private final GroupEngine engine;
     private Term term = Term.NONE;
     private boolean isMaster;
 
     /**
      * @param address {@code host:port} that clients are given
      */
-    RoutePublisher(RouteRegistry registry, BrokerOptions options, String address) {
+    RoutePublisher(
+            RouteRegistry registry, BrokerOptions options, String address, GroupEngine engine) {
+        this.engine = engine;
         this.registry = registry;
         this.options = options;
         this.address = address;
     }
 
-    void master(Term newTerm, GroupEngine engine) {
+    void master(Term newTerm) {
+        publishMaster(newTerm, address);
+    }
+
+    /** A mirror's master directs this site's clients to the primary site. */
+    void siteChanged() {
+        GroupStatus status = engine.status();
+        String primary = engine.site().fence().primaryAddress();
+        if (engine.site().isMaster() && !primary.isEmpty()) {
+            publishMaster(status.term(), primary);
+        } else if (status.role() == GroupStatus.Role.SLAVE && !options.replicas().isAlone()) {
+            slave(status.term());
+        }
+    }
+
+    private void publishMaster(Term newTerm, String masterAddress) {
         term = newTerm;
         isMaster = true;
         List<TopicRoute> topics = new ArrayList<>();
@@ -42,16 +61,20 @@ final class RoutePublisher {
         topics.add(single(Names.replyTopic(options.cluster())));
         engine.view().topics().forEach(topic -> topics.add(route(topic)));
         registry.publishTopics(options.group(), term, topics);
-        publish(MASTER_ID);
+        publish(MASTER_ID, masterAddress);
     }
 
     /** Mastership is over: what this replica has can be read on, if there are others. */
     void notMaster() {
+        if (engine.site().isMaster()) {
+            // Only writes have stopped: the route stays until the next primary is known.
+            return;
+        }
         isMaster = false;
         if (options.replicas().isAlone()) {
             withdraw();
         } else {
-            publish(options.replicas().slaveId());
+            publishSlave();
         }
     }
 
@@ -59,7 +82,7 @@ final class RoutePublisher {
     void slave(Term newTerm) {
         term = newTerm;
         isMaster = false;
-        publish(options.replicas().slaveId());
+        publishSlave();
     }
 
     /** This replica serves nobody any more. */
@@ -68,7 +91,15 @@ final class RoutePublisher {
         registry.withdraw(options.group(), options.node(), term);
     }
 
-    private void publish(long brokerId) {
+    private void publishSlave() {
+        if (engine.site().fence().isOwner()) {
+            publish(options.replicas().slaveId(), address);
+        } else {
+            withdraw();
+        }
+    }
+
+    private void publish(long brokerId, String brokerAddress) {
         registry.publish(
                 new BrokerRoute(
                         options.cluster(),
@@ -76,7 +107,7 @@ final class RoutePublisher {
                         options.node(),
                         options.zone(),
                         brokerId,
-                        address,
+                        brokerAddress,
                         term));
     }
 

@@ -1,5 +1,6 @@
 package io.waystation.broker.client;
 
+import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.Refusal;
 import io.waystation.broker.group.Refusal.Reason;
 import io.waystation.spi.env.NodeClock;
@@ -22,7 +23,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -47,7 +47,7 @@ final class SendForwarder implements AutoCloseable {
 
     private final BrokerOptions options;
     private final RouteRegistry routes;
-    private final BooleanSupplier isMaster;
+    private final GroupEngine engine;
     private final NodeClock clock;
     private final SerialExecutor timers;
     private final MasterConnection connection;
@@ -71,19 +71,16 @@ final class SendForwarder implements AutoCloseable {
         }
     }
 
-    /**
-     * @param isMaster whether this replica is
-     */
     SendForwarder(
             BrokerOptions options,
             RouteRegistry routes,
-            BooleanSupplier isMaster,
+            GroupEngine engine,
             NodeClock clock,
             SerialExecutor timers,
             IoThreads threads) {
         this.options = options;
         this.routes = routes;
-        this.isMaster = isMaster;
+        this.engine = engine;
         this.clock = clock;
         this.timers = timers;
         connection = new MasterConnection(threads);
@@ -97,7 +94,7 @@ final class SendForwarder implements AutoCloseable {
      */
     boolean forward(RemotingChannel from, RemotingCommand request) {
         if (SendRequestHeader.FOR_MASTER.equals(request.remark())
-                || others().findAny().isEmpty()
+                || (others().findAny().isEmpty() && !engine.site().isStandby())
                 || bytes.get() > BYTES_MAX) {
             return false;
         }
@@ -119,9 +116,13 @@ final class SendForwarder implements AutoCloseable {
                 others().filter(replica -> replica.brokerId() == RoutePublisher.MASTER_ID)
                         .map(BrokerRoute::address)
                         .findFirst()
-                        .orElse(null);
-        if (master == null) {
-            again(sending, refused(sending, Reason.NOT_MASTER, "the group has no master now"));
+                        .orElse(engine.site().fence().primaryAddress());
+        if (master.isEmpty()) {
+            String reason =
+                    engine.site().isStandby()
+                            ? engine.site().refusal()
+                            : "the group has no master now";
+            again(sending, refused(sending, Reason.NOT_MASTER, reason));
             return;
         }
         connection
@@ -140,7 +141,7 @@ final class SendForwarder implements AutoCloseable {
 
     /** Tries again, unless it is time to give this answer, or its client finds the master here. */
     private void again(Sending sending, RemotingCommand otherwise) {
-        if (clock.monotonicNs() - sending.untilNs >= 0 || isMaster.getAsBoolean()) {
+        if (clock.monotonicNs() - sending.untilNs >= 0 || engine.isMaster()) {
             answer(sending, otherwise);
         } else {
             otherwise.release();

@@ -1,5 +1,6 @@
 package io.waystation.broker.group;
 
+import io.waystation.broker.group.site.SiteState;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -18,10 +19,12 @@ import org.jspecify.annotations.Nullable;
 final class Applier {
     private final GroupStore store;
     private final GroupState state;
+    private final SiteState site;
     private final StateChanges changes = new StateChanges();
     private long endPosition;
 
-    Applier(GroupStore store, GroupState state) {
+    Applier(GroupStore store, GroupState state, SiteState site) {
+        this.site = site;
         this.store = store;
         this.state = state;
         this.endPosition = store.status().appliedPosition();
@@ -60,6 +63,7 @@ final class Applier {
                 record.position(),
                 endPosition);
         state.apply(record, changes);
+        site.apply(record, changes);
         if (state.trimPosition() >= 0) {
             // Before the record, with which it becomes durable: a crash must not leave one alone.
             store.trim(state.trimPosition());

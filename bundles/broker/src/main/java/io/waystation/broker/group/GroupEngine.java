@@ -3,6 +3,8 @@ package io.waystation.broker.group;
 import io.waystation.broker.group.Refusal.Reason;
 import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.broker.group.retention.TrimHolds;
+import io.waystation.broker.group.site.SiteGate;
+import io.waystation.broker.group.site.SiteState;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -42,6 +44,7 @@ public final class GroupEngine {
     private final GroupEvents events;
     private final GroupState state;
     private final LogEras eras;
+    private final SiteGate site;
     private final GroupView view;
     private final Overlay overlay;
     private final BatchPipeline pipeline;
@@ -78,10 +81,17 @@ public final class GroupEngine {
         PendingState waiting = new PendingState(store);
         state = new GroupState(waiting);
         state.load(store.state());
-        eras = new LogEras(store.log(), state);
+        SiteDuties duties =
+                new SiteDuties(
+                        new AsMaster(),
+                        new SiteDuties.Parts(state, this::isDiskFull, events, this::fail),
+                        new SiteState(store),
+                        environment,
+                        executor);
+        site = duties.gate();
+        eras = new LogEras(store.log(), state, site.fence());
         participation =
-                new Participation(
-                        setup, store.log(), environment, executor, eras, events, new AsMaster());
+                new Participation(setup, store.log(), environment, executor, eras, events, duties);
         view = new GroupView(state, store);
         overlay = new Overlay(state, store);
         disk = new DiskGuard(setup.disk(), store);
@@ -94,7 +104,7 @@ public final class GroupEngine {
                         openOffsets,
                         participation::fail,
                         this::isDiskFull);
-        applier = new Applier(store, state);
+        applier = new Applier(store, state, site.state());
         arrivals = new Arrivals(this::arrived);
         offsets = new OffsetWriter(overlay, pipeline, openOffsets, executor, this::post);
         topics = new TopicWriter(setup.topics(), overlay, pipeline, offsets, events::mayMake);
@@ -280,6 +290,11 @@ public final class GroupEngine {
         return new ReplicaControl(participation, executor, this::post);
     }
 
+    /** Returns the gate that decides whether this site may write. */
+    public SiteGate site() {
+        return site;
+    }
+
     /** Returns the alarms of this replica. */
     public GroupAlarms alarms() {
         return participation.alarms();
@@ -292,8 +307,9 @@ public final class GroupEngine {
         return view;
     }
 
+    /** Returns whether this node is master, at the site that may write. */
     public boolean isMaster() {
-        return participation.isMaster();
+        return participation.isMaster() && !site.isStandby();
     }
 
     public GroupStatus status() {
@@ -368,6 +384,10 @@ public final class GroupEngine {
             refused.accept(participation.notMaster());
             return;
         }
+        if (site.isStandby()) {
+            refused.accept(new Refusal(Reason.NOT_MASTER, site.refusal()));
+            return;
+        }
         try {
             body.run();
         } catch (WaystationException e) {
@@ -419,6 +439,7 @@ public final class GroupEngine {
             return;
         }
         participation.look();
+        site.update();
         participation.obey();
         pops.tick();
         DiskUsage usage = disk.look();
@@ -428,6 +449,10 @@ public final class GroupEngine {
         }
         pending.tick();
         executor.schedule(TICK_NS, this::tick);
+    }
+
+    private void fail(WaystationException cause) {
+        participation.fail(cause);
     }
 
     private boolean isDiskFull() {

@@ -27,6 +27,14 @@ public interface GroupEvents {
         // For those that tell clients.
     }
 
+    /**
+     * The site's role or the primary site's address has changed, or this node became a standby
+     * master.
+     */
+    default void onSiteChange() {
+        // Only routes depend on it.
+    }
+
     /** Many commands have their answers: runs what gives them, at once. */
     default void onAnswers(Runnable answers) {
         answers.run();

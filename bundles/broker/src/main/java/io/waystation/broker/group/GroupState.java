@@ -29,7 +29,7 @@ final class GroupState {
 
     /** The known entry kinds above {@link EntryKind#HOLE}; all up to it are known. */
     private static final Set<Integer> LATER_KINDS =
-            Set.of(EntryKind.JMS_STATE, EntryKind.JMS_PAYLOAD);
+            Set.of(EntryKind.JMS_STATE, EntryKind.JMS_PAYLOAD, EntryKind.SITE);
 
     private final Map<String, TopicSettings> topics = new ConcurrentHashMap<>();
     private final Map<Integer, TopicSettings> topicsByNumber = new ConcurrentHashMap<>();

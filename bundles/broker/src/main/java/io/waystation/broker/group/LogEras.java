@@ -1,5 +1,6 @@
 package io.waystation.broker.group;
 
+import io.waystation.broker.group.site.SiteFence;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchBuilder;
@@ -25,9 +26,11 @@ import java.util.Set;
 final class LogEras {
     private final MessageLog log;
     private final GroupState state;
+    private final SiteFence site;
     private volatile ReplicaEra now;
 
-    LogEras(MessageLog log, GroupState state) {
+    LogEras(MessageLog log, GroupState state, SiteFence site) {
+        this.site = site;
         this.log = log;
         this.state = state;
         this.now = ReplicaEra.of(log.meta());
@@ -40,7 +43,8 @@ final class LogEras {
     /** Whether the last record that counts is applied: what follows in this era is void. */
     boolean isOver() {
         StrategyEnd end = state.strategyEnd();
-        return end != null && end.era().equals(now.since());
+        // A barrier that the other site wrote ends nothing here.
+        return end != null && end.era().equals(now.since()) && site.hasWritten(end.position());
     }
 
     /** Writes the last entry of this era into the open batch. */

@@ -9,6 +9,7 @@ import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.replication.AdoptedLog;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 
@@ -85,7 +86,10 @@ final class SingleReplica implements Replica {
 
     private Term newTerm(Term ofLog) {
         byte[] stored = context.log().meta().get(TERM);
-        Term last = stored == null ? Term.NONE : new Term(ByteBuffer.wrap(stored).getLong());
+        Term last =
+                stored == null
+                        ? AdoptedLog.lastTerm(context.log().meta()).orElse(Term.NONE)
+                        : new Term(ByteBuffer.wrap(stored).getLong());
         Term next = (last.compareTo(ofLog) > 0 ? last : ofLog).next();
         context.log()
                 .meta()

@@ -67,6 +67,9 @@ public final class EntryKind {
     /** A JMS message, or a chunk of one. Feature level 2. */
     public static final int JMS_PAYLOAD = 25;
 
+    /** Names the primary site of a group that is linked to another site; feature level 2. */
+    public static final int SITE = 32;
+
     /** A command of a state machine that is no group of messages, in a log of its own. */
     public static final int COMMAND = 62;
 

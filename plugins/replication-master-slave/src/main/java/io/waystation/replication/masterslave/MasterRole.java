@@ -12,6 +12,7 @@ import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.mastership.GroupDecision;
@@ -130,7 +131,9 @@ final class MasterRole implements Role {
     /** Appends and replicates a record, or throws as {@link #checkWritable} does. */
     void propose(Term inTerm, BatchRecord record) {
         checkWritable(inTerm);
-        if (record.endPosition() >= inSync.confirmed().reach().limit()) {
+        // A hole holds no message, so it may pass the limit; the controller then moves the limit.
+        if (record.endPosition() >= inSync.confirmed().reach().limit()
+                && !record.contains(EntryKind.HOLE)) {
             // It is moved on long before that, by any controller that still knows this master.
             throw new WaystationException(Category.RETRY, noLease());
         }

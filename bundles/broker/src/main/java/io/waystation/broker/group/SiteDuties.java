@@ -1,0 +1,144 @@
+package io.waystation.broker.group;
+
+import io.waystation.broker.group.site.LocalWriters;
+import io.waystation.broker.group.site.SiteGate;
+import io.waystation.broker.group.site.SiteState;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.replication.Replica;
+import io.waystation.spi.replication.ReplicationStrategy;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Routes changes of mastership through the {@link SiteGate}. Confined to the group's executor. */
+final class SiteDuties implements Participation.Duties {
+    private final Participation.Duties engine;
+    private final SiteGate gate;
+
+    /** What the gate needs from the engine besides its duties. */
+    record Parts(
+            GroupState state,
+            BooleanSupplier isDiskFull,
+            GroupEvents events,
+            Consumer<WaystationException> failure) {}
+
+    SiteDuties(
+            Participation.Duties engine,
+            Parts parts,
+            SiteState state,
+            NodeEnvironment environment,
+            SerialExecutor executor) {
+        this.engine = engine;
+        this.gate = new SiteGate(state, environment, executor, new Writers(engine, parts));
+    }
+
+    SiteGate gate() {
+        return gate;
+    }
+
+    @Override
+    public void begin(Replica master, Term term) {
+        gate.begin(master, term);
+    }
+
+    @Override
+    public void end(Refusal refusal) {
+        gate.end();
+        engine.end(refusal);
+    }
+
+    @Override
+    public void committed(long index) {
+        gate.enforce();
+        engine.committed(index);
+        gate.update();
+    }
+
+    @Override
+    public void acknowledged(long position) {
+        gate.enforce();
+        engine.acknowledged(position);
+    }
+
+    @Override
+    public void wind() {
+        engine.wind();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return engine.isIdle();
+    }
+
+    @Override
+    public void follow(Term term) {
+        engine.follow(term);
+    }
+
+    @Override
+    public void doubt(Refusal refusal) {
+        engine.doubt(refusal);
+    }
+
+    @Override
+    public long appliedIndex() {
+        return engine.appliedIndex();
+    }
+
+    @Override
+    public void rebuild(NodeId from) {
+        engine.rebuild(from);
+    }
+
+    @Override
+    public void endEra(ReplicationStrategy next, Completion completion) {
+        engine.endEra(next, completion);
+    }
+
+    @Override
+    public void failed(WaystationException cause) {
+        engine.failed(cause);
+    }
+
+    private record Writers(Participation.Duties engine, Parts parts) implements LocalWriters {
+        @Override
+        public void start(Replica replica, Term term) {
+            engine.begin(replica, term);
+        }
+
+        @Override
+        public boolean drain() {
+            engine.wind();
+            return engine.isIdle();
+        }
+
+        @Override
+        public void stop(String reason) {
+            engine.end(new Refusal(Refusal.Reason.NOT_MASTER, reason));
+        }
+
+        @Override
+        public void siteChanged() {
+            parts.events.onSiteChange();
+        }
+
+        @Override
+        public void fail(WaystationException cause) {
+            parts.failure.accept(cause);
+        }
+
+        @Override
+        public boolean isDiskFull() {
+            return parts.isDiskFull.getAsBoolean();
+        }
+
+        @Override
+        public long lastTimeMs() {
+            return parts.state.lastTimeMs();
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.waystation.broker.group.site;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.replication.Replica;
+import io.waystation.spi.site.LogPoint;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * The only path to the replica during one mastership. Local writers use it as their {@link
+ * Replica}; mirrored and {@code SITE} records are {@linkplain #submit submitted}. Confined to the
+ * group's executor.
+ */
+final class MasterLog implements Replica {
+    /**
+     * A strategy may fsync each record: yield in between so that its heartbeats are not delayed.
+     */
+    private static final int RECORDS_PER_TASK = 8;
+
+    private static final int UNCOMMITTED_RECORDS_MAX = 256;
+    private static final int SUBMISSIONS_MAX = 8;
+
+    private final Replica replica;
+    private final Term term;
+    private final SiteState state;
+    private final SiteFence fence;
+    private final SerialExecutor executor;
+    private final Consumer<WaystationException> failure;
+    private final ArrayDeque<BatchRecord> queued = new ArrayDeque<>();
+    private final ArrayDeque<Long> uncommittedEnds = new ArrayDeque<>();
+    private final ArrayDeque<Submission> submissions = new ArrayDeque<>();
+    private long proposedEnd;
+    private boolean isScheduled;
+
+    private record Submission(long end, CompletableFuture<LogPoint> result) {}
+
+    MasterLog(
+            Replica replica,
+            Term term,
+            SiteState state,
+            SiteFence fence,
+            SerialExecutor executor,
+            Consumer<WaystationException> failure) {
+        this.replica = replica;
+        this.term = term;
+        this.state = state;
+        this.fence = fence;
+        this.executor = executor;
+        this.failure = failure;
+        this.proposedEnd = state.point().position();
+    }
+
+    Term term() {
+        return term;
+    }
+
+    /** Returns where the log ends once everything in flight is committed. */
+    long end() {
+        return queued.isEmpty() ? proposedEnd : queued.getLast().endPosition();
+    }
+
+    boolean isIdle() {
+        return end() <= state.point().position();
+    }
+
+    @Override
+    public void propose(Term inTerm, BatchRecord record) {
+        String obstacle = fence.writeObstacle();
+        if (obstacle != null) {
+            throw new WaystationException(Category.RETRY, obstacle);
+        }
+        LogPoint applied = state.point();
+        if (applied.bytes() + record.endPosition() - applied.position() > fence.bytesLimit()) {
+            throw new WaystationException(
+                    Category.RETRY,
+                    "the mirror site is further behind than dr.lag.bytesMax allows");
+        }
+        replica.propose(inTerm, record);
+        proposedEnd = record.endPosition();
+    }
+
+    /** Queues records that continue the log, and completes the result when all are applied. */
+    void submit(List<BatchRecord> records, CompletableFuture<LogPoint> result) {
+        if (submissions.size() == SUBMISSIONS_MAX) {
+            throw new WaystationException(
+                    Category.RETRY, "Too many mirrored records are uncommitted");
+        }
+        queued.addAll(records);
+        submissions.add(new Submission(end(), result));
+        schedule();
+    }
+
+    /** Completes the submissions that are applied by now. */
+    void applied() {
+        LogPoint point = state.point();
+        while (!uncommittedEnds.isEmpty() && uncommittedEnds.getFirst() <= point.position()) {
+            uncommittedEnds.removeFirst();
+        }
+        while (!submissions.isEmpty() && submissions.getFirst().end <= point.position()) {
+            submissions.removeFirst().result.complete(point);
+        }
+        schedule();
+    }
+
+    /** Fails all submissions; records that are already proposed may still commit. */
+    void abort(WaystationException cause) {
+        queued.clear();
+        while (!submissions.isEmpty()) {
+            submissions.removeFirst().result.completeExceptionally(cause);
+        }
+    }
+
+    private boolean canPropose() {
+        return !queued.isEmpty() && uncommittedEnds.size() < UNCOMMITTED_RECORDS_MAX;
+    }
+
+    private void schedule() {
+        if (!isScheduled && canPropose()) {
+            isScheduled = executor.execute(this::proposeQueued);
+        }
+    }
+
+    private void proposeQueued() {
+        isScheduled = false;
+        try {
+            for (int i = 0; i < RECORDS_PER_TASK && canPropose(); i++) {
+                BatchRecord record = queued.removeFirst();
+                replica.propose(term, record);
+                proposedEnd = record.endPosition();
+                uncommittedEnds.add(proposedEnd);
+            }
+            schedule();
+        } catch (WaystationException e) {
+            abort(e);
+            if (e.category() != Category.RETRY) {
+                failure.accept(e);
+            }
+        }
+    }
+
+    @Override
+    public void start() {
+        replica.start();
+    }
+
+    @Override
+    public void receive(NodeId from, ByteBuffer message) {
+        replica.receive(from, message);
+    }
+
+    @Override
+    public void close() {
+        replica.close();
+    }
+}

@@ -1,0 +1,201 @@
+package io.waystation.broker.group.site;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteEpoch;
+import io.waystation.spi.site.SiteRole;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Validates a link's commands and runs them on the group's executor. Thread-safe. */
+final class SiteCommands implements SiteAuthority {
+    /** A failover skips at least this many positions: more than a lost site can write alone. */
+    static final long FAILOVER_GAP = 1L << 44;
+
+    private final SiteGate gate;
+    private final SiteState state;
+    private final SiteFence fence;
+    private final NodeEnvironment environment;
+    private final SerialExecutor executor;
+    private final LocalWriters writers;
+
+    SiteCommands(
+            SiteGate gate,
+            NodeEnvironment environment,
+            SerialExecutor executor,
+            LocalWriters writers) {
+        this.gate = gate;
+        this.state = gate.state();
+        this.fence = gate.fence();
+        this.environment = environment;
+        this.executor = executor;
+        this.writers = writers;
+    }
+
+    @Override
+    public void observe(int epoch, String primaryAddress) {
+        post(() -> fence.observe(epoch, primaryAddress));
+    }
+
+    @Override
+    public void permit(SiteAuthority.Permit permit) {
+        post(() -> fence.permit(permit));
+    }
+
+    @Override
+    public void resume() {
+        post(gate::resume);
+    }
+
+    @Override
+    public CompletableFuture<LogPoint> pause(long durationMs) {
+        return call(result -> gate.pause(durationMs, result));
+    }
+
+    @Override
+    public CompletableFuture<LogPoint> assign(String primary, LogPoint end) {
+        return call(
+                result -> {
+                    requireRole(
+                            primary.equals(fence.setup().site())
+                                    ? SiteRole.UNLINKED
+                                    : SiteRole.PRIMARY);
+                    Check.input(
+                            end.equals(state.point()),
+                            "The log has grown since writes were paused");
+                    write(nextEpoch(primary, end.position()), result);
+                });
+    }
+
+    @Override
+    public CompletableFuture<LogPoint> promote(int epoch) {
+        return call(
+                result -> {
+                    requireRole(SiteRole.MIRROR);
+                    Check.input(state.epoch().isLinked(), "This site has no copy of the group yet");
+                    Check.input(
+                            state.epoch().number() == epoch, "Epoch %s has ended already", epoch);
+                    long position = state.point().position() + FAILOVER_GAP;
+                    write(nextEpoch(fence.setup().site(), position), result);
+                    fence.endStartupWait();
+                });
+    }
+
+    @Override
+    public CompletableFuture<LogPoint> invalidate(SiteEpoch primary, long divergence) {
+        return call(
+                result -> {
+                    requireRole(SiteRole.MIRROR, SiteRole.FENCED);
+                    Check.input(
+                            primary.isLinked() && !primary.primary().equals(fence.setup().site()),
+                            "The other site is not the primary");
+                    write(new SiteEntry(primary, true, divergence), result);
+                });
+    }
+
+    @Override
+    public CompletableFuture<LogPoint> append(LogPoint after, List<BatchRecord> records) {
+        Check.input(!records.isEmpty(), "There are no records to append");
+        long end = after.position();
+        for (BatchRecord record : records) {
+            Check.input(record.isIntact(), "The %s is damaged", record);
+            Check.input(record.follows(end), "The %s does not follow position %s", record, end);
+            end = record.endPosition();
+        }
+        return call(
+                result -> {
+                    requireRole(SiteRole.MIRROR, SiteRole.FENCED);
+                    MasterLog log = gate.exclusiveLog();
+                    retryUnless(
+                            log.end() == after.position(),
+                            "The mirror's log ends at another position");
+                    retryUnless(!writers.isDiskFull(), "The mirror's disk is almost full");
+                    if (log.isIdle()
+                            && (fence.role() == SiteRole.FENCED || !state.epoch().isLinked())) {
+                        requireForeignEpoch(records.getFirst());
+                    }
+                    log.submit(records, result);
+                });
+    }
+
+    /** The first mirrored record must make the fence durable, whatever the settings say later. */
+    private void requireForeignEpoch(BatchRecord first) {
+        SiteEntry entry = SiteEntry.in(first);
+        Check.input(
+                entry != null && !entry.epoch().primary().equals(fence.setup().site()),
+                "The first mirrored record must name the other site as primary");
+    }
+
+    private SiteEntry nextEpoch(String primary, long position) {
+        SiteEpoch last = state.epoch();
+        long logId = last.isLinked() ? last.logId() : environment.random().nextLong();
+        return SiteEntry.starting(
+                new SiteEpoch(
+                        logId,
+                        last.number() + 1,
+                        primary,
+                        position,
+                        state.point().position(),
+                        last.position()));
+    }
+
+    private void write(SiteEntry entry, CompletableFuture<LogPoint> result) {
+        MasterLog log = gate.exclusiveLog();
+        retryUnless(log.isIdle(), "Records are still being committed");
+        long timeMs =
+                writers.lastTimeMs() > 0 ? writers.lastTimeMs() : environment.clock().wallMs();
+        log.submit(List.of(entry.toRecord(state.point().position(), timeMs)), result);
+    }
+
+    private void requireRole(SiteRole... allowed) {
+        SiteRole role = fence.role();
+        Check.input(
+                List.of(allowed).contains(role),
+                "The group is %s at site %s, not %s",
+                role,
+                fence.setup().site(),
+                allowed[0]);
+    }
+
+    private static void retryUnless(boolean condition, String message) {
+        if (!condition) {
+            throw new WaystationException(Category.RETRY, message);
+        }
+    }
+
+    private CompletableFuture<LogPoint> call(Consumer<CompletableFuture<LogPoint>> command) {
+        CompletableFuture<LogPoint> result = new CompletableFuture<>();
+        boolean isQueued =
+                post(
+                        () -> {
+                            try {
+                                environment.features().require(FeatureLevel.V2, "A DR link");
+                                command.accept(result);
+                            } catch (WaystationException e) {
+                                result.completeExceptionally(e);
+                            }
+                        });
+        if (!isQueued) {
+            result.completeExceptionally(
+                    new WaystationException(Category.RETRY, "The group is busy or stopping"));
+        }
+        return result;
+    }
+
+    private boolean post(Runnable change) {
+        return executor.execute(
+                () -> {
+                    change.run();
+                    gate.update();
+                });
+    }
+}

@@ -1,0 +1,103 @@
+package io.waystation.broker.group.site;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.site.SiteEpoch;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The body of a {@code SITE} entry; part of the disk format.
+ *
+ * <pre>
+ * int8 version (1), int8 stale (0 or 1), int64 divergence, int64 log id, int32 epoch,
+ * int64 position, int64 fork position, int64 parent position, int8 n, n bytes primary site (UTF-8)
+ * </pre>
+ *
+ * @param isStale whether this log has ended and waits to be replaced; the epoch is then the other
+ *     site's
+ * @param divergence of a stale log: where the records start that only this site has; -1 if unknown
+ */
+public record SiteEntry(SiteEpoch epoch, boolean isStale, long divergence) {
+    static final SiteEntry NONE = starting(SiteEpoch.NONE);
+
+    private static final int VERSION = 1;
+    private static final int FIXED_LENGTH = 3 + 5 * Long.BYTES + Integer.BYTES;
+    private static final int RECORD_BYTES = 256;
+
+    static SiteEntry starting(SiteEpoch epoch) {
+        return new SiteEntry(epoch, false, -1);
+    }
+
+    /** Returns the entry of a record, or null if the record has none. */
+    static @Nullable SiteEntry in(BatchRecord record) {
+        if (!record.contains(EntryKind.SITE)) {
+            return null;
+        }
+        BatchRecord.Entries entries = record.entries();
+        while (entries.next()) {
+            if (entries.kind() == EntryKind.SITE) {
+                return decode(entries.body());
+            }
+        }
+        return null;
+    }
+
+    static SiteEntry decode(ByteBuffer in) {
+        int version = in.get();
+        Check.that(version == VERSION, "site entry of version %s", version);
+        boolean isStale = in.get() != 0;
+        long divergence = in.getLong();
+        long logId = in.getLong();
+        int number = in.getInt();
+        long position = in.getLong();
+        long fork = in.getLong();
+        long parent = in.getLong();
+        byte[] name = new byte[in.get()];
+        in.get(name);
+        String primary = new String(name, StandardCharsets.UTF_8);
+        return new SiteEntry(
+                new SiteEpoch(logId, number, primary, position, fork, parent), isStale, divergence);
+    }
+
+    byte[] encode() {
+        byte[] name = epoch.primary().getBytes(StandardCharsets.UTF_8);
+        Check.input(
+                name.length > 0 && name.length <= Byte.MAX_VALUE,
+                "A site name must have 1 to 127 bytes");
+        return ByteBuffer.allocate(FIXED_LENGTH + name.length)
+                .put((byte) VERSION)
+                .put((byte) (isStale ? 1 : 0))
+                .putLong(divergence)
+                .putLong(epoch.logId())
+                .putInt(epoch.number())
+                .putLong(epoch.position())
+                .putLong(epoch.forkPosition())
+                .putLong(epoch.parentPosition())
+                .put((byte) name.length)
+                .put(name)
+                .array();
+    }
+
+    /**
+     * Returns the record that appends this entry to a log, with a hole if the epoch starts later.
+     */
+    BatchRecord toRecord(long logEnd, long timeMs) {
+        long position = isStale ? logEnd : epoch.position();
+        BatchBuilder builder = new BatchBuilder(RECORD_BYTES);
+        builder.begin(position, timeMs);
+        if (position > logEnd) {
+            var unused = builder.beginEntry(EntryKind.HOLE, VERSION, 0);
+            builder.endEntry();
+        }
+        byte[] body = encode();
+        builder.beginEntry(EntryKind.SITE, VERSION, body.length).put(body);
+        builder.endEntry();
+        return builder.finish();
+    }
+}

@@ -1,0 +1,142 @@
+package io.waystation.broker.group.site;
+
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteEpoch;
+import io.waystation.spi.site.SiteRole;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The rules that say whether this site may serve a group, from the log, the settings and what the
+ * link has reported. Changed on the group's executor; readable on any thread.
+ */
+public final class SiteFence {
+    private final SiteState state;
+    private final NodeClock clock;
+    private volatile SiteSetup setup = SiteSetup.NONE;
+    private volatile Peer peer = new Peer(0, "");
+    private volatile SiteAuthority.Permit permit = new SiteAuthority.Permit(-1, 0, 0);
+    private volatile boolean isWaitingForPeer;
+    private volatile long waitUntilNs;
+
+    private record Peer(int epoch, String primaryAddress) {}
+
+    SiteFence(SiteState state, NodeClock clock) {
+        this.state = state;
+        this.clock = clock;
+    }
+
+    /** Applies the node's settings. Call it before a strategy is attached. */
+    public void configure(SiteSetup settings) {
+        setup = settings;
+        waitUntilNs = clock.monotonicNs() + TimeUnit.MILLISECONDS.toNanos(settings.startupWaitMs());
+        isWaitingForPeer = settings.hasPeer();
+    }
+
+    /** Returns the node's settings. */
+    public SiteSetup setup() {
+        return setup;
+    }
+
+    /** Returns the role of this site. */
+    public SiteRole role() {
+        SiteEntry entry = state.entry();
+        SiteEpoch epoch = entry.epoch();
+        if (entry.isStale()) {
+            return SiteRole.STALE;
+        }
+        if (!setup.site().equals(primary(epoch))) {
+            return SiteRole.MIRROR;
+        }
+        if (peer.epoch > epoch.number()) {
+            return SiteRole.FENCED;
+        }
+        return epoch.isLinked() ? SiteRole.PRIMARY : SiteRole.UNLINKED;
+    }
+
+    /**
+     * Returns whether the group belongs to this site, though it may be unable to write just now.
+     */
+    public boolean isOwner() {
+        SiteRole role = role();
+        return role == SiteRole.PRIMARY || role == SiteRole.UNLINKED;
+    }
+
+    /** Returns whether this site wrote the record at a position, in the current epoch. */
+    public boolean hasWritten(long position) {
+        SiteEpoch epoch = state.epoch();
+        return !epoch.isLinked()
+                || (epoch.primary().equals(setup.site()) && position > epoch.position());
+    }
+
+    /**
+     * Returns where clients reach the master at the other site; empty if unknown or not primary.
+     */
+    public String primaryAddress() {
+        Peer known = peer;
+        return !isOwner() && known.epoch >= state.epoch().number() ? known.primaryAddress : "";
+    }
+
+    /** Returns why clients may not read at this site, or null if they may. */
+    public @Nullable String readObstacle() {
+        return switch (role()) {
+            case PRIMARY, UNLINKED ->
+                    isWaitingForPeer && !hasWaitedEnough()
+                            ? "the broker is checking whether the other site has taken over"
+                            : null;
+            case FENCED -> "this site is fenced: the other site has a later epoch of the group";
+            case MIRROR, STALE ->
+                    "the group's primary is site "
+                            + primary(state.epoch())
+                            + (setup.site().isEmpty()
+                                    ? ", and dr.site is not set on this node"
+                                    : "; this site is its mirror");
+        };
+    }
+
+    /** Returns why the master of this site may not write, or null if it may. */
+    public @Nullable String writeObstacle() {
+        String obstacle = readObstacle();
+        if (obstacle != null || !setup.requiresLease() || !state.epoch().isLinked()) {
+            return obstacle;
+        }
+        SiteAuthority.Permit held = permit;
+        boolean hasLease =
+                held.epoch() == state.epoch().number() && clock.monotonicNs() - held.untilNs() < 0;
+        return hasLease ? null : "this site has no lease from the witness or the other site";
+    }
+
+    /** Returns the highest {@link LogPoint#bytes} that local writes may reach. */
+    long bytesLimit() {
+        SiteAuthority.Permit held = permit;
+        return held.epoch() == state.epoch().number() ? held.bytesLimit() : Long.MAX_VALUE;
+    }
+
+    void observe(int epoch, String primaryAddress) {
+        if (epoch > peer.epoch || (epoch == peer.epoch && !primaryAddress.isEmpty())) {
+            peer = new Peer(epoch, primaryAddress);
+        }
+        endStartupWait();
+    }
+
+    void endStartupWait() {
+        isWaitingForPeer = false;
+    }
+
+    void permit(SiteAuthority.Permit next) {
+        permit = next;
+    }
+
+    /** An empty log may replace a lost one, whose mirror the witness has promoted since. */
+    private boolean hasWaitedEnough() {
+        return clock.monotonicNs() - waitUntilNs >= 0
+                && !(setup.requiresLease() && state.point().position() == 0);
+    }
+
+    private String primary(SiteEpoch epoch) {
+        return epoch.isLinked() ? epoch.primary() : setup.initialPrimary();
+    }
+}

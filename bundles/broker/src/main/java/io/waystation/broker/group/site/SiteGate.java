@@ -1,0 +1,194 @@
+package io.waystation.broker.group.site;
+
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.replication.Replica;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteRole;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Stands between mastership and a group's writers: they run only while this node is master and the
+ * {@link SiteFence} allows it. On a mirror they are never started, so no feature can add a local
+ * record. Confined to the group's executor, except where noted.
+ */
+public final class SiteGate {
+    private static final String PAUSED =
+            "writes are paused while the group's primary site is assigned";
+
+    private final SiteState state;
+    private final SiteFence fence;
+    private final NodeClock clock;
+    private final SerialExecutor executor;
+    private final LocalWriters writers;
+    private final SiteAuthority authority;
+    private volatile @Nullable MasterLog log;
+    private volatile @Nullable Pause pause;
+    private volatile boolean isWriting;
+    private SiteRole reportedRole = SiteRole.UNLINKED;
+    private String reportedAddress = "";
+
+    private record Pause(int epoch, long untilNs, CompletableFuture<LogPoint> drained) {}
+
+    /** Creates a gate that is open unless the log names a primary site. */
+    public SiteGate(
+            SiteState state,
+            NodeEnvironment environment,
+            SerialExecutor executor,
+            LocalWriters writers) {
+        this.state = state;
+        this.clock = environment.clock();
+        this.fence = new SiteFence(state, clock);
+        this.executor = executor;
+        this.writers = writers;
+        this.authority = new SiteCommands(this, environment, executor, writers);
+    }
+
+    /** Returns the applied site state. Thread-safe. */
+    public SiteState state() {
+        return state;
+    }
+
+    /** Returns the rules. Thread-safe. */
+    public SiteFence fence() {
+        return fence;
+    }
+
+    /** Returns the commands of a link. Thread-safe. */
+    public SiteAuthority authority() {
+        return authority;
+    }
+
+    /** Returns whether this node is the master within its site. Thread-safe. */
+    public boolean isMaster() {
+        return log != null;
+    }
+
+    /**
+     * Returns whether this node is master but refuses commands because of its site. Thread-safe.
+     */
+    public boolean isStandby() {
+        return log != null && (!isWriting || pause != null);
+    }
+
+    /** Returns why a standby master refuses commands. Thread-safe. */
+    public String refusal() {
+        return Objects.requireNonNullElse(fence.writeObstacle(), PAUSED);
+    }
+
+    /** Starts a mastership; the whole log is applied. */
+    public void begin(Replica replica, Term term) {
+        log = new MasterLog(replica, term, state, fence, executor, writers::fail);
+        update();
+        if (!isWriting) {
+            writers.siteChanged();
+        }
+    }
+
+    /** Ends a mastership. The caller stops the writers. */
+    public void end() {
+        MasterLog ended = log;
+        log = null;
+        isWriting = false;
+        resume();
+        if (ended != null) {
+            ended.abort(new WaystationException(Category.RETRY, "This node is no longer master"));
+        }
+    }
+
+    /**
+     * Stops the writers if the site has lost the right to write. Call it before any
+     * acknowledgement.
+     */
+    public void enforce() {
+        if (isWriting && fence.writeObstacle() != null) {
+            stopWriters();
+        }
+    }
+
+    /** Starts or stops the writers as needed. Call it after applying records, and periodically. */
+    public void update() {
+        enforce();
+        MasterLog current = log;
+        if (current != null) {
+            updatePause(current);
+            if (log != null
+                    && !isWriting
+                    && pause == null
+                    && current.isIdle()
+                    && fence.writeObstacle() == null) {
+                isWriting = true;
+                writers.start(current, current.term());
+            }
+            current.applied();
+        }
+        if (fence.role() != reportedRole || !fence.primaryAddress().equals(reportedAddress)) {
+            reportedRole = fence.role();
+            reportedAddress = fence.primaryAddress();
+            writers.siteChanged();
+        }
+    }
+
+    void pause(long durationMs, CompletableFuture<LogPoint> drained) {
+        if (log == null || pause != null) {
+            throw new WaystationException(
+                    Category.RETRY,
+                    log == null ? "This node is not master" : "The group is paused already");
+        }
+        long untilNs = clock.monotonicNs() + TimeUnit.MILLISECONDS.toNanos(durationMs);
+        pause = new Pause(state.epoch().number(), untilNs, drained);
+    }
+
+    void resume() {
+        Pause ended = pause;
+        pause = null;
+        if (ended != null) {
+            ended.drained.completeExceptionally(
+                    new WaystationException(
+                            Category.RETRY, "The pause ended with writes in flight"));
+        }
+    }
+
+    /** Returns the log of a master whose writers are stopped. */
+    MasterLog exclusiveLog() {
+        MasterLog current = log;
+        if (current == null || isWriting) {
+            throw new WaystationException(
+                    Category.RETRY,
+                    current == null ? "This node is not master" : "The group is accepting writes");
+        }
+        return current;
+    }
+
+    private void updatePause(MasterLog current) {
+        Pause active = pause;
+        if (active == null) {
+            return;
+        }
+        if (active.epoch != state.epoch().number() || clock.monotonicNs() - active.untilNs >= 0) {
+            resume();
+            return;
+        }
+        if (isWriting && writers.drain()) {
+            stopWriters();
+        }
+        if (!isWriting && current.isIdle()) {
+            active.drained.complete(state.point());
+        }
+    }
+
+    private void stopWriters() {
+        isWriting = false;
+        writers.stop(refusal());
+    }
+}

@@ -1,0 +1,97 @@
+package io.waystation.broker.group.site;
+
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.SiteEpoch;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.StateChanges;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The site epoch and the end of the applied log: a function of the committed records. Nothing is
+ * stored for a log that has never been linked. Changed on the group's executor; readable on any
+ * thread.
+ */
+public final class SiteState {
+    /** The body of the last {@code SITE} entry. */
+    private static final byte[] ENTRY_KEY = {'S', 'e'};
+
+    /** Of the last record: int32 checksum, int64 messages, int64 bytes, as in {@link LogPoint}. */
+    private static final byte[] POINT_KEY = {'S', 'p'};
+
+    private final AtomicReference<@Nullable CompletableFuture<LogPoint>> nextRecord =
+            new AtomicReference<>();
+    private volatile SiteEntry entry = SiteEntry.NONE;
+    private volatile LogPoint point;
+
+    /** Loads the state from a store. */
+    public SiteState(GroupStore store) {
+        long position = store.status().appliedPosition();
+        byte[] storedEntry = store.state().get(ENTRY_KEY);
+        if (storedEntry == null) {
+            point = new LogPoint(position, 0, 0, 0);
+        } else {
+            entry = SiteEntry.decode(ByteBuffer.wrap(storedEntry));
+            ByteBuffer in = ByteBuffer.wrap(Objects.requireNonNull(store.state().get(POINT_KEY)));
+            point = new LogPoint(position, in.getInt(), in.getLong(), in.getLong());
+        }
+    }
+
+    /** Returns the last {@code SITE} entry. */
+    public SiteEntry entry() {
+        return entry;
+    }
+
+    /** Returns the current epoch. */
+    public SiteEpoch epoch() {
+        return entry.epoch();
+    }
+
+    /** Returns the end of the applied log. */
+    public LogPoint point() {
+        return point;
+    }
+
+    /** Returns a future that completes once a linked log no longer ends at a position. */
+    public Future<LogPoint> whenMovedFrom(long position) {
+        CompletableFuture<LogPoint> created = new CompletableFuture<>();
+        CompletableFuture<LogPoint> existing = nextRecord.compareAndExchange(null, created);
+        LogPoint now = point;
+        return now.position() == position
+                ? Objects.requireNonNullElse(existing, created)
+                : CompletableFuture.completedFuture(now);
+    }
+
+    /** Applies a committed record. */
+    public void apply(BatchRecord record, StateChanges changes) {
+        SiteEntry found = SiteEntry.in(record);
+        if (found != null) {
+            entry = found;
+            changes.put(ENTRY_KEY, found.encode());
+        }
+        if (!epoch().isLinked()) {
+            point = new LogPoint(record.endPosition(), 0, 0, 0);
+            return;
+        }
+        LogPoint next = point.after(record);
+        point = next;
+        changes.put(
+                POINT_KEY,
+                ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES)
+                        .putInt(next.crc())
+                        .putLong(next.messages())
+                        .putLong(next.bytes())
+                        .array());
+        CompletableFuture<LogPoint> waiting = nextRecord.getAndSet(null);
+        if (waiting != null) {
+            waiting.complete(next);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.waystation.broker.site;
+
+import io.waystation.broker.group.retention.TrimHold;
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.LogSource;
+import io.waystation.spi.site.SiteRole;
+
+import java.nio.file.Path;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Reads a replica's log for a link, and holds retention at the mirror's position. Thread-safe. */
+final class HostedLogSource implements LogSource, TrimHold {
+    private final ReplicaAccess access;
+    private final SeedDirectory directory;
+
+    /** Everything is kept until the link has reported the mirror's position. */
+    private volatile long retainedPosition;
+
+    HostedLogSource(ReplicaAccess access, SeedDirectory directory) {
+        this.access = access;
+        this.directory = directory;
+    }
+
+    @Override
+    public LogSource.Read read(LogPoint after, int bytesMax, long waitMs) {
+        try {
+            access.get().state().whenMovedFrom(after.position()).get(waitMs, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException noRecord) {
+            // The read still verifies the point.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new WaystationException(
+                    Category.RETRY, "Interrupted while waiting for records", e);
+        }
+        return access.withStore(replica -> replica.read(after, bytesMax));
+    }
+
+    @Override
+    public LogSource.Digest digest() {
+        return access.withStore(OpenReplica::digest);
+    }
+
+    @Override
+    public void retain(LogPoint after) {
+        // The mirror's last record is needed to verify that it can resume.
+        retainedPosition = Math.max(0, after.position() - 1);
+    }
+
+    @Override
+    public long firstNeeded(long wantedPosition, boolean isDiskPressure) {
+        boolean isLinked =
+                access.find().filter(replica -> replica.state().epoch().isLinked()).isPresent();
+        return isLinked && !isDiskPressure ? retainedPosition : wantedPosition;
+    }
+
+    @Override
+    public synchronized Path createSnapshot() {
+        Path target = directory.clearOutgoing();
+        return access.withStore(
+                replica -> {
+                    Check.input(
+                            replica.engine().site().fence().role() == SiteRole.PRIMARY,
+                            "Only the primary provides snapshots");
+                    replica.store().snapshot(target);
+                    return target;
+                });
+    }
+
+    @Override
+    public synchronized void deleteSnapshot() {
+        directory.clearOutgoing();
+    }
+}

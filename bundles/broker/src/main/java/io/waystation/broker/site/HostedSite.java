@@ -1,0 +1,110 @@
+package io.waystation.broker.site;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.ReplicaAlarms;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.site.LogSource;
+import io.waystation.spi.site.MirrorSeed;
+import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteGroup;
+import io.waystation.spi.site.SiteStatus;
+import io.waystation.spi.store.GroupStoreProvider;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** One replica as a link sees it, across the restarts of its broker. Thread-safe. */
+public final class HostedSite implements SiteGroup {
+    private final Options options;
+    private final ClusterFeatures features;
+    private final ReplicaAccess access = new ReplicaAccess();
+    private final HostedLogSource source;
+    private final HostedSeed seed;
+
+    /**
+     * Describes the replica.
+     *
+     * @param directory of its store
+     */
+    public record Options(
+            GroupName group, List<NodeId> members, Path directory, long quarantineBytesMax) {}
+
+    /** Closes and reopens the replica's broker. */
+    public interface Host {
+        /**
+         * Closes the broker and blocks until it is closed; fails with {@code RETRY} if it is not
+         * open.
+         */
+        void closeBroker();
+
+        /** Starts opening the broker unless the group has been closed for good. */
+        void openBroker();
+    }
+
+    /** Reads the progress of an unfinished seeding. */
+    public HostedSite(
+            Options options, GroupStoreProvider stores, ClusterFeatures features, Host host) {
+        this.options = options;
+        this.features = features;
+        SeedDirectory directory = new SeedDirectory(options.directory());
+        this.source = new HostedLogSource(access, directory);
+        this.seed = new HostedSeed(options, access, directory, stores, host);
+    }
+
+    /** Returns whether the broker must stay closed until a snapshot is installed. */
+    public boolean isRetired() {
+        return seed.progress().phase() == MirrorSeed.Phase.RETIRED;
+    }
+
+    /** Registers a newly opened broker. Call it before a strategy is attached. */
+    public void opened(OpenReplica replica) {
+        if (replica.engine().site().fence().setup().hasPeer()) {
+            replica.engine().trimHolds().put("the mirror site", source);
+        }
+        access.set(replica);
+    }
+
+    /** Waits until the link no longer uses the store. Call it before the broker is closed. */
+    public void closing() {
+        access.set(null);
+    }
+
+    @Override
+    public GroupName name() {
+        return options.group;
+    }
+
+    @Override
+    public List<NodeId> members() {
+        return options.members;
+    }
+
+    @Override
+    public Optional<SiteStatus> status() {
+        return access.find().map(replica -> replica.status(features.level().number()));
+    }
+
+    @Override
+    public LogSource source() {
+        return source;
+    }
+
+    @Override
+    public SiteAuthority authority() {
+        return access.get().engine().site().authority();
+    }
+
+    @Override
+    public MirrorSeed seed() {
+        return seed;
+    }
+
+    @Override
+    public ReplicaAlarms alarms() {
+        return access.find()
+                .<ReplicaAlarms>map(replica -> replica.engine().alarms().ofMaster())
+                .orElse(ReplicaAlarms.NONE);
+    }
+}

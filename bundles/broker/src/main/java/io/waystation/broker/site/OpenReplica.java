@@ -1,0 +1,181 @@
+package io.waystation.broker.site;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.GroupView;
+import io.waystation.broker.group.StateDigest;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.site.SiteGate;
+import io.waystation.broker.group.site.SiteState;
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.LogSource;
+import io.waystation.spi.site.SiteEpoch;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+import io.waystation.spi.store.GroupStore;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+
+/**
+ * A replica while its store is open. Thread-safe; the caller keeps the store open during a call.
+ *
+ * @param address {@code host:port} for clients
+ */
+public record OpenReplica(GroupEngine engine, GroupStore store, String address) {
+    SiteState state() {
+        return engine.site().state();
+    }
+
+    SiteStatus status(int featureLevel) {
+        SiteGate gate = engine.site();
+        SiteEpoch epoch;
+        SiteRole role;
+        do {
+            epoch = state().epoch();
+            role = gate.fence().role();
+        } while (!epoch.equals(state().epoch()));
+        String obstacle =
+                gate.isStandby()
+                        ? gate.refusal()
+                        : Objects.requireNonNullElse(gate.fence().writeObstacle(), "");
+        return new SiteStatus(
+                role, epoch, state().point(), gate.isMaster(), obstacle, address, featureLevel);
+    }
+
+    LogSource.Read read(LogPoint after, int bytesMax) {
+        // Read before the check: the record that makes a log stale must never be shipped.
+        LogPoint end = state().point();
+        Check.input(
+                state().epoch().isLinked() && !state().entry().isStale(),
+                "This site has no current log of the group");
+        if (after.position() >= end.position()) {
+            return empty(after.equals(end) ? LogSource.Match.PREFIX : LogSource.Match.DIVERGED);
+        }
+        MessageLog log = store.log();
+        if (after.position() == 0) {
+            // Replaying earlier epochs could make the mirror a primary for a moment.
+            return state().epoch().position() == 0
+                    ? readFrom(1, end, bytesMax)
+                    : empty(LogSource.Match.UNAVAILABLE);
+        }
+        long index = log.indexOf(after.position() - 1);
+        LogFrame last = index < 0 ? null : log.read(index);
+        if (last == null && after.position() <= log.bounds().startPosition()) {
+            return empty(LogSource.Match.UNAVAILABLE);
+        }
+        return last != null && endsAt(last, after)
+                ? readFrom(index + 1, end, bytesMax)
+                : empty(LogSource.Match.DIVERGED);
+    }
+
+    private static boolean endsAt(LogFrame frame, LogPoint point) {
+        BatchRecord record = BatchRecord.of(frame.payload());
+        return record.endPosition() == point.position() && record.crc() == point.crc();
+    }
+
+    private LogSource.Read readFrom(long firstIndex, LogPoint end, int bytesMax) {
+        List<BatchRecord> records = new ArrayList<>();
+        long bytes = 0;
+        long position = 0;
+        for (long index = firstIndex; position < end.position() && bytes < bytesMax; index++) {
+            LogFrame frame = store.log().read(index);
+            if (frame == null) {
+                Check.input(
+                        index < store.log().bounds().firstIndex(),
+                        "Frame %s cannot be read",
+                        index);
+                return empty(LogSource.Match.UNAVAILABLE);
+            }
+            if (frame.kind() == FrameKind.RECORD) {
+                BatchRecord record = BatchRecord.of(frame.payload());
+                records.add(record);
+                bytes += record.length();
+                position = record.endPosition();
+            }
+        }
+        return new LogSource.Read(LogSource.Match.PREFIX, records);
+    }
+
+    private static LogSource.Read empty(LogSource.Match match) {
+        return new LogSource.Read(match, List.of());
+    }
+
+    LogSource.Digest digest() {
+        GroupView view = engine.view();
+        StateDigest state = view.stateDigest();
+        MessageDigest offsets = sha256();
+        long queues = 0;
+        for (TopicSettings topic :
+                view.topics().stream().sorted(Comparator.comparing(TopicSettings::name)).toList()) {
+            for (int id = 0; id < Math.max(topic.readQueues(), topic.writeQueues()); id++) {
+                offsets.update(
+                        ByteBuffer.allocate(2 * Long.BYTES)
+                                .putLong(topic.queue(id))
+                                .putLong(view.queue(topic, id).nextOffset())
+                                .flip());
+                queues++;
+            }
+        }
+        if (state == null || state.position() != state().point().position()) {
+            throw new WaystationException(
+                    Category.RETRY, "The log grew while its digest was computed");
+        }
+        return new LogSource.Digest(
+                state.position(),
+                queues,
+                HexFormat.of().formatHex(offsets.digest()),
+                state.sha256());
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is part of every Java runtime", e);
+        }
+    }
+
+    /** Returns the frames of a stale log that the other site lacks, without the final marker. */
+    Iterable<LogFrame> divergentTail() {
+        long first = firstDivergentIndex();
+        if (first < 0) {
+            return List.of();
+        }
+        MessageLog log = store.log();
+        long marker = log.indexOf(state().point().position() - 1);
+        return () ->
+                LongStream.range(first, marker)
+                        .mapToObj(index -> Objects.requireNonNull(log.read(index)))
+                        .iterator();
+    }
+
+    /**
+     * Returns the first frame that the other site lacks, or -1 if that is not known for certain.
+     */
+    long firstDivergentIndex() {
+        long divergence = state().entry().divergence();
+        MessageLog log = store.log();
+        if (divergence <= log.bounds().startPosition()) {
+            return divergence < 0 ? -1 : log.bounds().firstIndex();
+        }
+        long index = log.indexOf(divergence - 1);
+        LogFrame common = index < 0 ? null : log.read(index);
+        return common != null && BatchRecord.of(common.payload()).endPosition() == divergence
+                ? index + 1
+                : -1;
+    }
+}

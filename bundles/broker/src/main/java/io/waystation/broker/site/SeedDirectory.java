@@ -1,0 +1,170 @@
+package io.waystation.broker.site;
+
+import io.waystation.broker.replica.QuarantineFolder;
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.site.MirrorSeed;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The directory {@code GROUP.dr} beside a replica's store: the incoming and the outgoing snapshot,
+ * replaced stores, and the file {@code seed} with the progress of a seeding.
+ */
+final class SeedDirectory {
+    private static final String VERSION = "1";
+    private static final int FIELDS = 5;
+
+    /** The controller must recognize the replica afterwards, and the quarantine must survive. */
+    private static final List<String> CARRIED_OVER =
+            List.of("replica-id", "stopped", QuarantineFolder.NAME);
+
+    private final Path store;
+    private final Path root;
+
+    /**
+     * The file {@code seed}: the format version and these fields, separated by spaces.
+     *
+     * @param term the last term of the retired replica
+     * @param keepsOldData whether the replaced store is kept for the operator
+     */
+    record Marker(MirrorSeed.Phase phase, long snapshotId, Term term, boolean keepsOldData) {
+        static final Marker NONE = new Marker(MirrorSeed.Phase.NONE, 0, Term.NONE, false);
+    }
+
+    @FunctionalInterface
+    private interface FileWork {
+        void run() throws IOException;
+    }
+
+    SeedDirectory(Path store) {
+        this.store = store;
+        this.root = store.resolveSibling(store.getFileName() + ".dr");
+    }
+
+    Path incoming() {
+        return root.resolve("incoming");
+    }
+
+    Marker readMarker() {
+        Path file = root.resolve("seed");
+        if (!Files.exists(file)) {
+            return Marker.NONE;
+        }
+        try {
+            String[] fields = Files.readString(file).strip().split(" ", -1);
+            if (fields.length != FIELDS || !fields[0].equals(VERSION)) {
+                throw new IOException("unknown format");
+            }
+            return new Marker(
+                    MirrorSeed.Phase.valueOf(fields[1]),
+                    Long.parseLong(fields[2]),
+                    new Term(Long.parseLong(fields[3])),
+                    Boolean.parseBoolean(fields[4]));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new WaystationException(Category.FATAL, "Cannot read " + file + ": " + e, e);
+        }
+    }
+
+    void writeMarker(Marker marker) {
+        String line =
+                "%s %s %s %s %s\n"
+                        .formatted(
+                                VERSION,
+                                marker.phase,
+                                marker.snapshotId,
+                                marker.term.value(),
+                                marker.keepsOldData);
+        change(
+                () ->
+                        DurableFiles.replace(
+                                root.resolve("seed"), line.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    /** Deletes the outgoing snapshot, and returns the path for the next one. */
+    Path clearOutgoing() {
+        Path outgoing = root.resolve("outgoing");
+        change(() -> deleteTree(outgoing));
+        return outgoing;
+    }
+
+    void clearIncoming() {
+        change(
+                () -> {
+                    deleteTree(incoming());
+                    Files.createDirectory(incoming());
+                });
+    }
+
+    void fsyncIncoming() {
+        change(
+                () -> {
+                    for (Path path : childrenFirst(incoming())) {
+                        DurableFiles.fsync(path);
+                    }
+                });
+    }
+
+    /**
+     * Makes the incoming snapshot the store. After a crash at any step, another call completes it.
+     *
+     * @return where the old store is, if it is kept
+     */
+    Path swap(Marker marker) {
+        Path replaced = root.resolve("replaced-" + Long.toHexString(marker.snapshotId));
+        change(
+                () -> {
+                    if (Files.exists(incoming())) {
+                        moveIfPresent(store, replaced);
+                        DurableFiles.move(incoming(), store);
+                    }
+                    for (String name : CARRIED_OVER) {
+                        moveIfPresent(replaced.resolve(name), store.resolve(name));
+                    }
+                    if (!marker.keepsOldData) {
+                        deleteTree(replaced);
+                    }
+                });
+        return replaced;
+    }
+
+    private static void moveIfPresent(Path from, Path to) throws IOException {
+        if (Files.exists(from)) {
+            DurableFiles.move(from, to);
+        }
+    }
+
+    private static void deleteTree(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            for (Path path : childrenFirst(directory)) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    private static List<Path> childrenFirst(Path directory) throws IOException {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            return paths.sorted(Comparator.reverseOrder()).toList();
+        }
+    }
+
+    private void change(FileWork work) {
+        try {
+            if (!Files.exists(root)) {
+                Files.createDirectories(root);
+                DurableFiles.fsync(root.resolve(".."));
+            }
+            work.run();
+        } catch (IOException e) {
+            throw new WaystationException(Category.ERROR, "Cannot update " + root + ": " + e, e);
+        }
+    }
+}

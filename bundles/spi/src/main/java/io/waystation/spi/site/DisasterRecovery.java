@@ -1,0 +1,70 @@
+package io.waystation.spi.site;
+
+import io.waystation.spi.GroupName;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The procedures of a link, as an OSGi service for the console and the HTTP API. They work on any
+ * node of either site and block until they are done. Repeating a completed switchover or failover
+ * changes nothing.
+ */
+@ConsumerType
+public interface DisasterRecovery {
+    /**
+     * How far a mirror is behind. Each figure is -1 if it is unknown.
+     *
+     * @param millis age of the oldest record that the mirror lacks, on the primary's clock
+     */
+    record Lag(long messages, long bytes, long millis) {
+        /** The lag of a mirror that cannot be compared with its primary. */
+        public static final Lag UNKNOWN = new Lag(-1, -1, -1);
+    }
+
+    /**
+     * The state of the link for one group.
+     *
+     * @param state {@code unlinked}, {@code mirroring}, {@code seeding}, {@code disconnected} or
+     *     {@code blocked}
+     * @param lag while disconnected, as of the last contact
+     * @param detail what needs attention; empty if nothing does
+     */
+    record LinkState(
+            GroupName group,
+            String primary,
+            String mirror,
+            int epoch,
+            String state,
+            Lag lag,
+            String detail) {}
+
+    /**
+     * The result of a switchover or failover.
+     *
+     * @param changed false if the site was the primary already
+     * @param position up to which the new primary has the old primary's log
+     * @param digests by site, as compared before a switchover; empty otherwise
+     */
+    record Transition(
+            GroupName group,
+            String primary,
+            int epoch,
+            boolean changed,
+            long position,
+            Map<String, LogSource.Digest> digests) {}
+
+    /** Returns the state of every known group, ordered by name. */
+    List<LinkState> status();
+
+    /** Moves the primary role to a site without loss. Both sites must be reachable. */
+    Transition switchover(GroupName group, String site);
+
+    /** Promotes the mirror at a site. The caller confirms that the primary is down. */
+    Transition failover(GroupName group, String site);
+
+    /** Starts replacing the mirror at a site with a snapshot of the primary. */
+    void reseed(GroupName group, String site);
+}

@@ -1,0 +1,59 @@
+package io.waystation.spi.site;
+
+import io.waystation.spi.log.BatchRecord;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** Reads the committed log of a replica. Methods may block on the disk. */
+@ProviderType
+public interface LogSource {
+    /** How a mirror's log relates to this one. */
+    enum Match {
+        /** It is a prefix of this log. */
+        PREFIX,
+        /** The records that it needs are not available: it needs a snapshot. */
+        UNAVAILABLE,
+        /** It ends in a record that this log does not contain. */
+        DIVERGED
+    }
+
+    /**
+     * The result of a read.
+     *
+     * @param records consecutive records; empty unless the match is {@code PREFIX}
+     */
+    record Read(Match match, List<BatchRecord> records) {}
+
+    /**
+     * A summary that is equal on replicas that have applied the same records.
+     *
+     * @param position end of the applied log
+     * @param queues number of queues of all topics
+     * @param offsets SHA-256 of the next offset of every queue, in hexadecimal
+     * @param state SHA-256 of topics, consumer offsets and all other state, in hexadecimal
+     */
+    record Digest(long position, long queues, String offsets, String state) {}
+
+    /**
+     * Reads the records that follow a point.
+     *
+     * @param bytesMax the read ends with the record that reaches this size
+     * @param waitMs how long to wait if there is no record yet
+     */
+    Read read(LogPoint after, int bytesMax, long waitMs);
+
+    /** Computes the digest; fails with {@code RETRY} if the log grows meanwhile. */
+    Digest digest();
+
+    /** Keeps retention from deleting what follows a point, unless the disk is short of space. */
+    void retain(LogPoint after);
+
+    /** Writes a snapshot of the store, replacing the previous one, and returns its directory. */
+    Path createSnapshot();
+
+    /** Deletes the snapshot if there is one. */
+    void deleteSnapshot();
+}

@@ -1,0 +1,80 @@
+package io.waystation.spi.site;
+
+import io.waystation.spi.log.BatchRecord;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Controls what a replica may write. No method blocks. Those that return a future work only on the
+ * master of a site and complete when their records are committed there. After a failure the records
+ * may still commit: check {@link SiteGroup#status}.
+ */
+@ProviderType
+public interface SiteAuthority {
+    /**
+     * Bounds the writes of a primary in one epoch.
+     *
+     * @param epoch number of the epoch
+     * @param untilNs end of the site lease on the node's monotonic clock; ignored without a witness
+     * @param bytesLimit highest {@link LogPoint#bytes} that the log may reach
+     */
+    record Permit(int epoch, long untilNs, long bytesLimit) {}
+
+    /**
+     * Reports the state of the other site. This ends the wait of a restarted primary, and fences a
+     * primary whose epoch is lower.
+     *
+     * @param epoch number of the other site's epoch
+     * @param primaryAddress where clients reach its master if it is the primary; otherwise empty
+     */
+    void observe(int epoch, String primaryAddress);
+
+    /** Replaces the permit. With a witness configured, a primary writes only while it has one. */
+    void permit(Permit permit);
+
+    /**
+     * Refuses new writes for a time, and completes with the end of the log once those in flight are
+     * committed. A new epoch or a new master ends the pause.
+     */
+    CompletableFuture<LogPoint> pause(long durationMs);
+
+    /** Ends a pause early. */
+    void resume();
+
+    /**
+     * On a paused primary, starts the next epoch. An unlinked group names its own site to start the
+     * first epoch. A linked group names the other site, which takes over when it applies the
+     * record.
+     *
+     * @param end what {@link #pause} returned; the call fails if the log has grown since
+     */
+    CompletableFuture<LogPoint> assign(String primary, LogPoint end);
+
+    /**
+     * On a mirror, appends the primary's records unchanged. Calls may be pipelined.
+     *
+     * @param after end of the preceding record
+     * @param records not empty; must not be modified afterwards
+     */
+    CompletableFuture<LogPoint> append(LogPoint after, List<BatchRecord> records);
+
+    /**
+     * Makes a mirror the primary without the consent of the other site. The log continues after a
+     * gap, so that no position or offset of the lost site is used again.
+     *
+     * @param epoch number of the epoch that ends; the call fails in any other
+     */
+    CompletableFuture<LogPoint> promote(int epoch);
+
+    /**
+     * Durably marks a mirror or a fenced primary as {@link SiteRole#STALE}.
+     *
+     * @param primary the epoch of the other site
+     * @param divergence records from this position on are quarantined; -1 if it is unknown, in
+     *     which case the whole store is kept when it is replaced
+     */
+    CompletableFuture<LogPoint> invalidate(SiteEpoch primary, long divergence);
+}

@@ -1,0 +1,38 @@
+package io.waystation.spi.site;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.ReplicaAlarms;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One replica on this node. While it is closed, {@link #authority} and the methods of {@link
+ * #source} fail with {@code RETRY}.
+ */
+@ProviderType
+public interface SiteGroup {
+    /** Returns the name of the group, which is the same at both sites. */
+    GroupName name();
+
+    /** Returns the nodes of this site that had a replica when this one was opened. */
+    List<NodeId> members();
+
+    /** Returns the current state, or nothing while the replica is closed. Does not block. */
+    Optional<SiteStatus> status();
+
+    /** Returns read access to the committed log. */
+    LogSource source();
+
+    /** Returns control over writes. Do not cache it: it changes when the replica is reopened. */
+    SiteAuthority authority();
+
+    /** Returns the means to replace this replica's data with a snapshot. */
+    MirrorSeed seed();
+
+    /** Returns alarms that last at most until this replica stops accepting writes. */
+    ReplicaAlarms alarms();
+}

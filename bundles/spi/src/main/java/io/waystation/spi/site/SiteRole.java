@@ -1,0 +1,15 @@
+package io.waystation.spi.site;
+
+/** The role of a site in one group. */
+public enum SiteRole {
+    /** Accepts writes; the group has not been linked to another site. */
+    UNLINKED,
+    /** Accepts writes. */
+    PRIMARY,
+    /** Was the primary, and has learned that the other site has a later epoch. */
+    FENCED,
+    /** Accepts only the primary's records. */
+    MIRROR,
+    /** Cannot follow the primary and waits for a snapshot. It cannot be promoted. */
+    STALE
+}
