@@ -1,5 +1,6 @@
 package io.waystation.launcher;
 
+import io.waystation.launcher.disk.EmergencyReserve;
 import io.waystation.launcher.host.ConsoleUrlFile;
 import io.waystation.launcher.host.NativeLibraries;
 
@@ -94,6 +95,7 @@ final class Node {
         Settings settings = Settings.load(home.settings(), overrides);
         try (NodeLock _ = NodeLock.take(home).orElseThrow(() -> alreadyRunning(home))) {
             Logging.configure(home);
+            EmergencyReserve.maintain(home.data());
             Thread unused =
                     Thread.ofPlatform()
                             .daemon()

@@ -16,6 +16,7 @@ import io.waystation.raft.RaftMembers;
 import io.waystation.raft.RaftTimes;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 
@@ -57,6 +58,8 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
 
     private volatile long seenBefore;
 
+    private boolean isClosed;
+
     /**
      * @param member of the voters' consensus
      * @param founders as in {@link RaftGroupOptions}
@@ -93,6 +96,11 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     /** Number of the member that this node has on its disk; empty when it has none. */
     static OptionalInt number(ControllerOptions options, RaftGroups groups) {
         return groups.number(RAFT_GROUP, options.folder().resolve(RAFT_FOLDER));
+    }
+
+    /** Returns whether this voter has stopped after an error and must be reopened. */
+    boolean hasFailed() {
+        return machine.hasFailed();
     }
 
     /** Whether nothing was ever decided here. */
@@ -163,7 +171,12 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
 
     @Override
     public void keepAgreed(Map<GroupName, Long> agreed) {
-        database.agree(agreed);
+        try {
+            database.agree(agreed);
+        } catch (WaystationException e) {
+            machine.failed(e);
+            throw e;
+        }
     }
 
     @Override
@@ -207,9 +220,14 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
         executor.close();
-        raft().close();
-        database.close();
+        try (database) {
+            raft().close();
+        }
     }
 }

@@ -152,7 +152,7 @@ final class VoterMachine implements RaftStateMachine {
 
     @Override
     public void failed(WaystationException cause) {
-        LOG.error("This voter of the controller takes no more part", cause);
+        LOG.error("Controller voter stopped after an error; it will be reopened", cause);
         hasFailed = true;
         changed.run();
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A node's place among the voters: taken by the member that it has on its disk, by a first one when
@@ -36,6 +37,12 @@ final class VoterSeat implements AutoCloseable {
      */
     private static final int DISMISSALS_MIN = 4;
 
+    private static final long RECOVERY_NS_MIN = TimeUnit.SECONDS.toNanos(1);
+    private static final long RECOVERY_NS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    /** With less free space a reopened voter would only fail again. */
+    private static final long RECOVERY_FREE_BYTES = 256 << 10;
+
     private final ControllerOptions options;
     private final ControllerNode node;
     private final NodeEnvironment environment;
@@ -49,6 +56,8 @@ final class VoterSeat implements AutoCloseable {
     private final Set<NodeId> unheard;
     private boolean isNew = true;
     private int dismissals;
+    private int memberNumber;
+    private long recoveryNs = RECOVERY_NS_MIN;
 
     /** Blocks for the disk. */
     VoterSeat(
@@ -71,9 +80,33 @@ final class VoterSeat implements AutoCloseable {
         }
         executor = environment.executor("voter-seat", TASKS_MAX);
         executor.execute(this::greet);
+        executor.schedule(recoveryNs, this::recover);
+    }
+
+    /**
+     * Reopens a voter that has failed, typically on a full disk. To the other voters this is a
+     * restart of the node: it resumes from what is durable, and waits for its earlier promises to
+     * expire.
+     */
+    private void recover() {
+        VoterHost here = voter;
+        if (here == null || !here.hasFailed()) {
+            recoveryNs = RECOVERY_NS_MIN;
+        } else if (options.folder().toFile().getUsableSpace() >= RECOVERY_FREE_BYTES) {
+            recoveryNs = Math.min(2 * recoveryNs, RECOVERY_NS_MAX);
+            try {
+                here.close();
+                take(memberNumber);
+                LOG.info("Controller voter reopened");
+            } catch (RuntimeException e) {
+                LOG.warn("Failed to reopen the controller voter; will retry: {}", e.toString());
+            }
+        }
+        executor.schedule(recoveryNs, this::recover);
     }
 
     private void take(int number) {
+        memberNumber = number;
         RaftMember member = new RaftMember(options.self(), number);
         voter =
                 new VoterHost(

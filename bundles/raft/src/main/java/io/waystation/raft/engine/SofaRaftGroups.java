@@ -74,7 +74,8 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
 
     private GroupStore store(String name, Path folder) {
         makeFolder(folder);
-        return stores.open(new GroupName(name), folder.resolve("log"));
+        // A voter that forgets an acknowledged entry can undo a committed decision.
+        return stores.openWithFsync(new GroupName(name), folder.resolve("log"));
     }
 
     @Override

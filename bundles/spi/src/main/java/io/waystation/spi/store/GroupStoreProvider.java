@@ -19,4 +19,12 @@ public interface GroupStoreProvider {
      *     when it is damaged: the message names the file and what to do
      */
     GroupStore open(GroupName group, Path folder);
+
+    /**
+     * Opens a store whose log fsyncs before it reports an append as durable, whatever the node's
+     * flush setting is. A provider with a weaker flush mode must override this.
+     */
+    default GroupStore openWithFsync(GroupName group, Path folder) {
+        return open(group, folder);
+    }
 }

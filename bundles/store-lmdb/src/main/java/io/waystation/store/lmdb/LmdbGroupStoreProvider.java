@@ -28,4 +28,9 @@ public final class LmdbGroupStoreProvider implements GroupStoreProvider {
     public GroupStore open(GroupName group, Path folder) {
         return LmdbGroupStore.open(group, folder, settings);
     }
+
+    @Override
+    public GroupStore openWithFsync(GroupName group, Path folder) {
+        return LmdbGroupStore.open(group, folder, settings.withFsync());
+    }
 }

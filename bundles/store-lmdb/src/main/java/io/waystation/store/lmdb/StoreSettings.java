@@ -49,6 +49,18 @@ record StoreSettings(
         check("store.state.bytesMax", stateBytesMax, 16 * MIB, 16 * KIB * GIB);
     }
 
+    StoreSettings withFsync() {
+        return new StoreSettings(
+                Flush.SYNC,
+                flushIntervalMs,
+                segmentBytes,
+                tailBytes,
+                lmdbBytes,
+                lmdbIntervalMs,
+                stateBytesMax,
+                journal);
+    }
+
     private static void check(String key, long value, long min, long max) {
         Check.input(value >= min && value <= max, "%s is %s, not %s to %s", key, value, min, max);
     }

@@ -1,0 +1,89 @@
+package io.waystation.launcher.disk;
+
+import io.waystation.spi.file.DurableFiles;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A file that occupies disk space and is deleted when the disk is full. Freeing space needs space:
+ * signing in, shortening retention and trimming a log all write before anything is deleted. The
+ * file is smaller than the space that brokers leave free, so new messages cannot take its place.
+ */
+public final class EmergencyReserve {
+    private static final Logger LOG = LoggerFactory.getLogger(EmergencyReserve.class);
+    private static final long BYTES_MAX = 64L << 20;
+    private static final int DISK_DIVISOR = 40;
+    private static final int CHUNK_BYTES = 64 << 10;
+    private static final long PLENTY_BYTES = 2L << 30;
+
+    /** Keeps the write away from a start, and from a disk that has only just recovered. */
+    private static final long CREATION_DELAY_NS = TimeUnit.MINUTES.toNanos(5);
+
+    private final File directory;
+    private final Path file;
+    private long createAtNs;
+
+    private EmergencyReserve(Path data) {
+        directory = data.toFile();
+        file = data.resolve("emergency-reserve");
+        createAtNs =
+                System.nanoTime()
+                        + (directory.getUsableSpace() < PLENTY_BYTES ? 0 : CREATION_DELAY_NS);
+    }
+
+    /** Checks the disk now, and then each second on a daemon thread until the process ends. */
+    public static void maintain(Path data) {
+        EmergencyReserve reserve = new EmergencyReserve(data);
+        reserve.poll();
+        Future<?> unused =
+                Executors.newSingleThreadScheduledExecutor(
+                                Thread.ofPlatform().daemon().name("emergency-reserve").factory())
+                        .scheduleWithFixedDelay(reserve::poll, 1, 1, TimeUnit.SECONDS);
+    }
+
+    private void poll() {
+        long total = directory.getTotalSpace();
+        long usable = directory.getUsableSpace();
+        long bytes = Math.min(total / DISK_DIVISOR, BYTES_MAX);
+        boolean hasRoom = usable > Math.min(total / 10, PLENTY_BYTES);
+        try {
+            if (usable < bytes / 4) {
+                release();
+            } else if (hasRoom && System.nanoTime() - createAtNs >= 0 && Files.notExists(file)) {
+                createAtNs = System.nanoTime() + CREATION_DELAY_NS;
+                DurableFiles.replace(
+                        file, channel -> fill(Channels.newOutputStream(channel), bytes));
+            }
+        } catch (IOException e) {
+            LOG.warn("Failed to update {}: {}", file, e.toString());
+        }
+    }
+
+    private void release() throws IOException {
+        createAtNs = System.nanoTime() + CREATION_DELAY_NS;
+        if (Files.deleteIfExists(file)) {
+            LOG.warn("The disk is full: deleted {}. Free space or shorten retention now", file);
+        }
+    }
+
+    /** Writes random bytes, because zeros take no space on a file system that compresses. */
+    private static void fill(OutputStream out, long bytes) throws IOException {
+        byte[] chunk = new byte[CHUNK_BYTES];
+        for (long written = 0; written < bytes; written += chunk.length) {
+            ThreadLocalRandom.current().nextBytes(chunk);
+            out.write(chunk);
+        }
+    }
+}
