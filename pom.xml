@@ -27,6 +27,7 @@
     <module>bundles/nameserver</module>
     <module>bundles/broker</module>
     <module>bundles/client</module>
+    <module>bundles/jms</module>
     <module>bundles/raft</module>
     <module>bundles/controller</module>
     <module>bundles/drill</module>

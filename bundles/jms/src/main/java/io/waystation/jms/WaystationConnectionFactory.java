@@ -1,0 +1,243 @@
+package io.waystation.jms;
+
+import static io.waystation.jms.error.JmsExceptions.runUnchecked;
+import static io.waystation.jms.error.JmsExceptions.unchecked;
+
+import io.waystation.jms.context.WaystationContext;
+import io.waystation.jms.context.WaystationXAContext;
+import io.waystation.jms.link.ConnectionUrl;
+import io.waystation.jms.session.Domain;
+import io.waystation.jms.session.WaystationConnection;
+import io.waystation.wire.Credentials;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.Serializable;
+import java.util.Optional;
+
+import javax.jms.Connection;
+import javax.jms.JMSContext;
+import javax.jms.JMSException;
+import javax.jms.QueueConnection;
+import javax.jms.QueueConnectionFactory;
+import javax.jms.TopicConnection;
+import javax.jms.TopicConnectionFactory;
+import javax.jms.XAConnection;
+import javax.jms.XAJMSContext;
+import javax.jms.XAQueueConnection;
+import javax.jms.XAQueueConnectionFactory;
+import javax.jms.XATopicConnection;
+import javax.jms.XATopicConnectionFactory;
+import javax.naming.Reference;
+import javax.naming.Referenceable;
+import javax.naming.StringRefAddr;
+
+/**
+ * Creates connections of every kind (plain, queue, topic and XA) to a Waystation cluster.
+ *
+ * <pre>{@code
+ * new WaystationConnectionFactory("waystation://host:9876,host2:9876").createConnection()
+ * }</pre>
+ *
+ * <p>The URL lists name servers and may have options; see {@code docs/jms.md}. It is validated when
+ * a connection is created. Bean properties override URL options. The serialized form and the JNDI
+ * reference include the password. Thread-safe.
+ */
+public class WaystationConnectionFactory
+        implements QueueConnectionFactory,
+                TopicConnectionFactory,
+                XAQueueConnectionFactory,
+                XATopicConnectionFactory,
+                Referenceable,
+                Serializable {
+
+    /** The URL of a node with default settings on this machine. */
+    public static final String DEFAULT_URL = "waystation://127.0.0.1:9876";
+
+    private static final long serialVersionUID = 1L;
+
+    private volatile @Nullable String url;
+    private volatile @Nullable String user;
+    private volatile @Nullable String password;
+    private volatile @Nullable String clientID;
+
+    /** Creates a factory for {@link #DEFAULT_URL}. */
+    public WaystationConnectionFactory() {
+        this(DEFAULT_URL);
+    }
+
+    public WaystationConnectionFactory(@Nullable String url) {
+        this(url, null, null);
+    }
+
+    /** Creates a factory that connects as a client user, by access key and secret key. */
+    public WaystationConnectionFactory(
+            @Nullable String url, @Nullable String user, @Nullable String password) {
+        this.url = url;
+        this.user = user;
+        this.password = password;
+    }
+
+    public @Nullable String getUrl() {
+        return url;
+    }
+
+    public void setUrl(String url) {
+        this.url = url;
+    }
+
+    public @Nullable String getUser() {
+        return user;
+    }
+
+    public void setUser(@Nullable String user) {
+        this.user = user;
+    }
+
+    public @Nullable String getPassword() {
+        return password;
+    }
+
+    public void setPassword(@Nullable String password) {
+        this.password = password;
+    }
+
+    public @Nullable String getClientID() {
+        return clientID;
+    }
+
+    /** Sets the client ID of new connections. Only one connection at a time can have it. */
+    public void setClientID(@Nullable String clientID) {
+        this.clientID = clientID;
+    }
+
+    @Override
+    public Connection createConnection() throws JMSException {
+        return createConnection(user, password);
+    }
+
+    @Override
+    public Connection createConnection(@Nullable String name, @Nullable String secret)
+            throws JMSException {
+        return connect(Domain.ANY, name, secret);
+    }
+
+    @Override
+    public QueueConnection createQueueConnection() throws JMSException {
+        return createQueueConnection(user, password);
+    }
+
+    @Override
+    public QueueConnection createQueueConnection(@Nullable String name, @Nullable String secret)
+            throws JMSException {
+        return connect(Domain.QUEUE, name, secret);
+    }
+
+    @Override
+    public TopicConnection createTopicConnection() throws JMSException {
+        return createTopicConnection(user, password);
+    }
+
+    @Override
+    public TopicConnection createTopicConnection(@Nullable String name, @Nullable String secret)
+            throws JMSException {
+        return connect(Domain.TOPIC, name, secret);
+    }
+
+    @Override
+    public XAConnection createXAConnection() throws JMSException {
+        return createXAConnection(user, password);
+    }
+
+    @Override
+    public XAConnection createXAConnection(@Nullable String name, @Nullable String secret)
+            throws JMSException {
+        return connect(Domain.ANY, name, secret);
+    }
+
+    @Override
+    public XAQueueConnection createXAQueueConnection() throws JMSException {
+        return createXAQueueConnection(user, password);
+    }
+
+    @Override
+    public XAQueueConnection createXAQueueConnection(@Nullable String name, @Nullable String secret)
+            throws JMSException {
+        return connect(Domain.QUEUE, name, secret);
+    }
+
+    @Override
+    public XATopicConnection createXATopicConnection() throws JMSException {
+        return createXATopicConnection(user, password);
+    }
+
+    @Override
+    public XATopicConnection createXATopicConnection(@Nullable String name, @Nullable String secret)
+            throws JMSException {
+        return connect(Domain.TOPIC, name, secret);
+    }
+
+    @Override
+    public JMSContext createContext() {
+        return createContext(user, password);
+    }
+
+    @Override
+    public JMSContext createContext(int sessionMode) {
+        return createContext(user, password, sessionMode);
+    }
+
+    @Override
+    public JMSContext createContext(@Nullable String name, @Nullable String secret) {
+        return createContext(name, secret, JMSContext.AUTO_ACKNOWLEDGE);
+    }
+
+    @Override
+    public JMSContext createContext(
+            @Nullable String name, @Nullable String secret, int sessionMode) {
+        runUnchecked(() -> WaystationConnection.checkSessionMode(sessionMode));
+        return new WaystationContext(
+                unchecked(() -> connect(Domain.ANY, name, secret)), sessionMode);
+    }
+
+    @Override
+    public XAJMSContext createXAContext() {
+        return createXAContext(user, password);
+    }
+
+    @Override
+    public XAJMSContext createXAContext(@Nullable String name, @Nullable String secret) {
+        return new WaystationXAContext(unchecked(() -> connect(Domain.ANY, name, secret)));
+    }
+
+    private WaystationConnection connect(
+            Domain domain, @Nullable String name, @Nullable String secret) throws JMSException {
+        ConnectionUrl parsed = ConnectionUrl.parse(url);
+        Optional<Credentials> credentials =
+                name == null || name.isEmpty()
+                        ? parsed.credentials(user, password)
+                        : parsed.credentials(name, secret);
+        return WaystationConnection.open(
+                parsed, credentials, clientID == null ? parsed.clientId() : clientID, domain);
+    }
+
+    @Override
+    public Reference getReference() {
+        Reference reference =
+                new Reference(
+                        WaystationConnectionFactory.class.getName(),
+                        WaystationObjectFactory.class.getName(),
+                        null);
+        addIfSet(reference, "url", url);
+        addIfSet(reference, "user", user);
+        addIfSet(reference, "password", password);
+        addIfSet(reference, "clientID", clientID);
+        return reference;
+    }
+
+    private static void addIfSet(Reference reference, String key, @Nullable String value) {
+        if (value != null) {
+            reference.add(new StringRefAddr(key, value));
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.waystation.jms;
+
+import io.waystation.jms.destination.Destinations;
+import io.waystation.jms.destination.WaystationQueue;
+import io.waystation.jms.destination.WaystationTopic;
+import io.waystation.jms.jndi.MemoryContext;
+import io.waystation.jms.link.ConnectionUrl;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Hashtable;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import javax.jms.JMSException;
+import javax.naming.ConfigurationException;
+import javax.naming.Context;
+import javax.naming.NamingException;
+import javax.naming.spi.InitialContextFactory;
+
+/**
+ * A JNDI provider that needs no server: it binds what its environment, usually {@code
+ * jndi.properties}, declares. Stateless.
+ *
+ * <ul>
+ *   <li>{@code java.naming.provider.url}: the URL of the factories named by {@code
+ *       connectionFactoryNames}, by default {@code ConnectionFactory} and its queue, topic and XA
+ *       variants
+ *   <li>{@code connectionFactory.NAME=url}, {@code queue.NAME=queue}, {@code topic.NAME=topic}
+ *   <li>{@code dynamicQueues/queue} and {@code dynamicTopics/topic} need no declaration
+ * </ul>
+ */
+public final class WaystationInitialContextFactory implements InitialContextFactory {
+
+    private static final String DEFAULT_FACTORY_NAMES =
+            "ConnectionFactory,QueueConnectionFactory,TopicConnectionFactory,XAConnectionFactory,"
+                    + "XAQueueConnectionFactory,XATopicConnectionFactory";
+    private static final Pattern DECLARATION =
+            Pattern.compile("(queue|topic|connection[Ff]actory)\\.(.+)");
+
+    /** A UTF-8 byte order mark, also as {@code Properties.load} reads it into the first key. */
+    private static final Pattern BYTE_ORDER_MARK = Pattern.compile("^(\\x{FEFF}|\\xEF\\xBB\\xBF)");
+
+    @Override
+    public Context getInitialContext(@Nullable Hashtable<?, ?> environment) throws NamingException {
+        Map<?, ?> given = environment == null ? Collections.emptyMap() : environment;
+        Map<String, String> settings = asText(given);
+        Map<String, Object> bindings = new HashMap<>();
+        for (Map.Entry<String, String> setting : settings.entrySet()) {
+            Matcher declaration = DECLARATION.matcher(setting.getKey());
+            if (declaration.matches()) {
+                String name = declaration.group(2);
+                Object declared = create(setting.getKey(), setting.getValue().trim(), settings);
+                if (bindings.put(name, declared) != null) {
+                    throw new ConfigurationException(
+                            "The JNDI name " + name + " is declared twice");
+                }
+            }
+        }
+        String url =
+                settings.getOrDefault(
+                        Context.PROVIDER_URL, WaystationConnectionFactory.DEFAULT_URL);
+        String names = settings.getOrDefault("connectionFactoryNames", DEFAULT_FACTORY_NAMES);
+        for (String name : names.split(",", -1)) {
+            if (!name.trim().isEmpty()) {
+                bindings.putIfAbsent(name.trim(), create(Context.PROVIDER_URL, url, settings));
+            }
+        }
+        return new MemoryContext(
+                given, bindings, WaystationInitialContextFactory::dynamicDestination);
+    }
+
+    private static Map<String, String> asText(Map<?, ?> environment) {
+        Map<String, String> settings = new HashMap<>();
+        for (Map.Entry<?, ?> entry : environment.entrySet()) {
+            Object value = entry.getValue();
+            settings.put(
+                    BYTE_ORDER_MARK.matcher(entry.getKey().toString()).replaceFirst(""),
+                    value instanceof char[] ? new String((char[]) value) : value.toString());
+        }
+        return settings;
+    }
+
+    private static Object create(String key, String value, Map<String, String> settings)
+            throws NamingException {
+        try {
+            if (key.startsWith("queue.")) {
+                return new WaystationQueue(Destinations.queue(value).name());
+            } else if (key.startsWith("topic.")) {
+                return new WaystationTopic(Destinations.topic(value).name());
+            }
+            ConnectionUrl.parse(value);
+            return new WaystationConnectionFactory(
+                    value,
+                    settings.get(Context.SECURITY_PRINCIPAL),
+                    settings.get(Context.SECURITY_CREDENTIALS));
+        } catch (JMSException e) {
+            NamingException invalid = new ConfigurationException(key + ": " + e.getMessage());
+            invalid.setRootCause(e);
+            throw invalid;
+        }
+    }
+
+    private static Optional<Object> dynamicDestination(String name) {
+        String physicalName = name.substring(name.indexOf('/') + 1);
+        if (name.startsWith("dynamicQueues/")) {
+            return Optional.of(new WaystationQueue(physicalName));
+        }
+        return name.startsWith("dynamicTopics/")
+                ? Optional.of(new WaystationTopic(physicalName))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,338 @@
+package io.waystation.jms.context;
+
+import static io.waystation.jms.error.JmsExceptions.runUnchecked;
+import static io.waystation.jms.error.JmsExceptions.unchecked;
+import static io.waystation.jms.error.JmsExceptions.uncheckedNullable;
+
+import io.waystation.jms.error.JmsExceptions;
+import io.waystation.jms.session.WaystationConnection;
+import io.waystation.jms.session.WaystationConsumer;
+import io.waystation.jms.session.WaystationSession;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.Serializable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.jms.BytesMessage;
+import javax.jms.ConnectionMetaData;
+import javax.jms.Destination;
+import javax.jms.ExceptionListener;
+import javax.jms.IllegalStateRuntimeException;
+import javax.jms.JMSConsumer;
+import javax.jms.JMSContext;
+import javax.jms.JMSException;
+import javax.jms.JMSProducer;
+import javax.jms.MapMessage;
+import javax.jms.Message;
+import javax.jms.MessageProducer;
+import javax.jms.ObjectMessage;
+import javax.jms.Queue;
+import javax.jms.QueueBrowser;
+import javax.jms.StreamMessage;
+import javax.jms.TemporaryQueue;
+import javax.jms.TemporaryTopic;
+import javax.jms.TextMessage;
+import javax.jms.Topic;
+
+/**
+ * A session and a share of a connection. Used by one thread at a time; any thread may start, stop
+ * or close it.
+ */
+public class WaystationContext implements JMSContext {
+
+    private final WaystationConnection connection;
+    private final AtomicInteger contextsOfConnection;
+    private final int sessionMode;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile boolean autoStart = true;
+
+    /** Created on first use, because the client ID can only be set before that. */
+    private volatile @Nullable WaystationSession session;
+
+    private @Nullable MessageProducer producer;
+
+    /** Takes ownership of the connection, which is closed with the last context that uses it. */
+    public WaystationContext(WaystationConnection connection, int sessionMode) {
+        this(connection, new AtomicInteger(), sessionMode);
+    }
+
+    private WaystationContext(
+            WaystationConnection connection, AtomicInteger contextsOfConnection, int sessionMode) {
+        this.connection = connection;
+        this.contextsOfConnection = contextsOfConnection;
+        this.sessionMode = sessionMode;
+        contextsOfConnection.incrementAndGet();
+    }
+
+    WaystationSession openSession(WaystationConnection parent) throws JMSException {
+        return parent.createSession(sessionMode);
+    }
+
+    final synchronized WaystationSession session() throws JMSException {
+        WaystationConnection parent = connection();
+        WaystationSession current = session;
+        if (current == null) {
+            current = openSession(parent);
+            session = current;
+        }
+        return current;
+    }
+
+    private WaystationConnection connection() {
+        checkOpen();
+        return connection;
+    }
+
+    private void checkOpen() {
+        if (closed.get()) {
+            throw new IllegalStateRuntimeException("The JMSContext is closed");
+        }
+    }
+
+    @Override
+    public JMSContext createContext(int mode) {
+        runUnchecked(() -> WaystationConnection.checkSessionMode(mode));
+        return new WaystationContext(connection(), contextsOfConnection, mode);
+    }
+
+    @Override
+    public JMSProducer createProducer() {
+        WaystationSession current = unchecked(this::session);
+        if (producer == null) {
+            producer = unchecked(() -> current.createProducer(null));
+        }
+        return new ContextProducer(producer);
+    }
+
+    @Override
+    public void close() {
+        if (closed.get()) {
+            return;
+        }
+        WaystationSession current = session;
+        if (current != null) {
+            runUnchecked(() -> current.checkNotInListener("close its own JMSContext"));
+        }
+        try {
+            // Running listeners may still use this context until the session has closed.
+            if (current != null) {
+                runUnchecked(current::close);
+            }
+        } finally {
+            if (closed.compareAndSet(false, true) && contextsOfConnection.decrementAndGet() == 0) {
+                runUnchecked(connection::close);
+            }
+        }
+    }
+
+    @Override
+    public @Nullable String getClientID() {
+        return uncheckedNullable(connection()::getClientID);
+    }
+
+    @Override
+    public void setClientID(@Nullable String value) {
+        runUnchecked(() -> connection().setClientID(value));
+    }
+
+    @Override
+    public @Nullable ExceptionListener getExceptionListener() {
+        return uncheckedNullable(connection()::getExceptionListener);
+    }
+
+    @Override
+    public void setExceptionListener(@Nullable ExceptionListener value) {
+        runUnchecked(() -> connection().setExceptionListener(value));
+    }
+
+    @Override
+    public ConnectionMetaData getMetaData() {
+        return unchecked(connection()::getMetaData);
+    }
+
+    @Override
+    public void start() {
+        runUnchecked(connection()::start);
+    }
+
+    @Override
+    public void stop() {
+        runUnchecked(connection()::stop);
+    }
+
+    @Override
+    public void setAutoStart(boolean value) {
+        checkOpen();
+        autoStart = value;
+    }
+
+    @Override
+    public boolean getAutoStart() {
+        checkOpen();
+        return autoStart;
+    }
+
+    @Override
+    public boolean getTransacted() {
+        return getSessionMode() == SESSION_TRANSACTED;
+    }
+
+    @Override
+    public int getSessionMode() {
+        checkOpen();
+        return sessionMode;
+    }
+
+    @Override
+    public void commit() {
+        runUnchecked(() -> session().commit());
+    }
+
+    @Override
+    public void rollback() {
+        runUnchecked(() -> session().rollback());
+    }
+
+    @Override
+    public void recover() {
+        runUnchecked(() -> session().recover());
+    }
+
+    @Override
+    public void acknowledge() {
+        runUnchecked(() -> session().acknowledge());
+    }
+
+    @Override
+    public Message createMessage() {
+        return unchecked(() -> session().createMessage());
+    }
+
+    @Override
+    public BytesMessage createBytesMessage() {
+        return unchecked(() -> session().createBytesMessage());
+    }
+
+    @Override
+    public MapMessage createMapMessage() {
+        return unchecked(() -> session().createMapMessage());
+    }
+
+    @Override
+    public StreamMessage createStreamMessage() {
+        return unchecked(() -> session().createStreamMessage());
+    }
+
+    @Override
+    public TemporaryQueue createTemporaryQueue() {
+        return unchecked(() -> session().createTemporaryQueue());
+    }
+
+    @Override
+    public TemporaryTopic createTemporaryTopic() {
+        return unchecked(() -> session().createTemporaryTopic());
+    }
+
+    @Override
+    public ObjectMessage createObjectMessage() {
+        return createObjectMessage(null);
+    }
+
+    @Override
+    public ObjectMessage createObjectMessage(@Nullable Serializable body) {
+        return unchecked(() -> session().createObjectMessage(body));
+    }
+
+    @Override
+    public TextMessage createTextMessage() {
+        return createTextMessage(null);
+    }
+
+    @Override
+    public TextMessage createTextMessage(@Nullable String body) {
+        return unchecked(() -> session().createTextMessage(body));
+    }
+
+    @Override
+    public Queue createQueue(String name) {
+        return unchecked(() -> session().createQueue(name));
+    }
+
+    @Override
+    public Topic createTopic(String name) {
+        return unchecked(() -> session().createTopic(name));
+    }
+
+    @Override
+    public JMSConsumer createConsumer(Destination destination) {
+        return createConsumer(destination, null, false);
+    }
+
+    @Override
+    public JMSConsumer createConsumer(Destination destination, @Nullable String selector) {
+        return createConsumer(destination, selector, false);
+    }
+
+    @Override
+    public JMSConsumer createConsumer(
+            Destination destination, @Nullable String selector, boolean noLocal) {
+        return consumer(() -> session().createConsumer(destination, selector, noLocal));
+    }
+
+    @Override
+    public JMSConsumer createDurableConsumer(Topic topic, String name) {
+        return createDurableConsumer(topic, name, null, false);
+    }
+
+    @Override
+    public JMSConsumer createDurableConsumer(
+            Topic topic, String name, @Nullable String selector, boolean noLocal) {
+        return consumer(() -> session().createDurableConsumer(topic, name, selector, noLocal));
+    }
+
+    @Override
+    public JMSConsumer createSharedDurableConsumer(Topic topic, String name) {
+        return createSharedDurableConsumer(topic, name, null);
+    }
+
+    @Override
+    public JMSConsumer createSharedDurableConsumer(
+            Topic topic, String name, @Nullable String selector) {
+        return consumer(() -> session().createSharedDurableConsumer(topic, name, selector));
+    }
+
+    @Override
+    public JMSConsumer createSharedConsumer(Topic topic, String name) {
+        return createSharedConsumer(topic, name, null);
+    }
+
+    @Override
+    public JMSConsumer createSharedConsumer(Topic topic, String name, @Nullable String selector) {
+        return consumer(() -> session().createSharedConsumer(topic, name, selector));
+    }
+
+    private JMSConsumer consumer(JmsExceptions.Call<WaystationConsumer> creation) {
+        JMSConsumer consumer = new ContextConsumer(unchecked(creation));
+        if (autoStart) {
+            start();
+        }
+        return consumer;
+    }
+
+    @Override
+    public QueueBrowser createBrowser(Queue queue) {
+        return createBrowser(queue, null);
+    }
+
+    @Override
+    public QueueBrowser createBrowser(Queue queue, @Nullable String selector) {
+        return unchecked(() -> session().createBrowser(queue, selector));
+    }
+
+    @Override
+    public void unsubscribe(String name) {
+        runUnchecked(() -> session().unsubscribe(name));
+    }
+}

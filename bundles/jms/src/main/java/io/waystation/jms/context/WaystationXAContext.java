@@ -1,0 +1,36 @@
+package io.waystation.jms.context;
+
+import static io.waystation.jms.error.JmsExceptions.unchecked;
+
+import io.waystation.jms.session.WaystationConnection;
+import io.waystation.jms.session.WaystationSession;
+
+import javax.jms.JMSContext;
+import javax.jms.JMSException;
+import javax.jms.XAJMSContext;
+import javax.jms.XASession;
+import javax.transaction.xa.XAResource;
+
+/** A context whose transactions a transaction manager controls. Used by one thread at a time. */
+public final class WaystationXAContext extends WaystationContext implements XAJMSContext {
+
+    /** Takes ownership of the connection. */
+    public WaystationXAContext(WaystationConnection connection) {
+        super(connection, SESSION_TRANSACTED);
+    }
+
+    @Override
+    WaystationSession openSession(WaystationConnection parent) throws JMSException {
+        return parent.createXASession();
+    }
+
+    @Override
+    public JMSContext getContext() {
+        return this;
+    }
+
+    @Override
+    public XAResource getXAResource() {
+        return ((XASession) unchecked(this::session)).getXAResource();
+    }
+}

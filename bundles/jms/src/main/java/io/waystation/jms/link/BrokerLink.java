@@ -1,0 +1,349 @@
+package io.waystation.jms.link;
+
+import io.waystation.jms.error.BrokerErrors;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.Serialization;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+
+import javax.jms.JMSException;
+
+/**
+ * An ordered, once-only request channel to the broker that outlives sockets and masters. {@link
+ * LinkSupervisor} supplies the sockets; {@code io.waystation.wire.jms} describes the protocol.
+ * Thread-safe.
+ *
+ * <p>I/O threads never send: their writes would overtake those that other threads have queued.
+ */
+public final class BrokerLink {
+
+    /** Heartbeats detect a dead broker; this only bounds a request that is never answered. */
+    private static final long REQUEST_TIMEOUT_MS = 300_000;
+
+    /** Receives the link's events with the mutex held. Must neither block nor submit requests. */
+    public interface Listener {
+        /** Passes one item of a {@code DELIVER} request. */
+        void onDelivery(JmsFields item);
+
+        /**
+         * Reports a new socket, on which no consumer has credit.
+         *
+         * @param hasExpired whether the broker took back all deliveries in the meantime
+         */
+        void onConnected(boolean hasExpired);
+
+        /** Reports that the link has ended or that messages were discarded. */
+        void onProblem(JMSException problem);
+    }
+
+    private final String id = UUID.randomUUID().toString();
+    private final AtomicLong numbers = new AtomicLong();
+    private final Mutex mutex = new Mutex();
+    private final Condition changed = mutex.newCondition();
+    private final RequestQueue requests = new RequestQueue();
+    private final Map<Object, Resource> resources = new LinkedHashMap<>();
+    private final Listener listener;
+    private volatile @Nullable RemotingChannel socket;
+    private volatile @Nullable WireException failure;
+    private volatile String brokerName = "";
+    private volatile String lossReason = "";
+    private volatile long lastDeliveryId;
+    private volatile boolean hasResponded;
+    private long quietSinceNs;
+
+    /** Creates a link that is not connected yet. */
+    public BrokerLink(Listener listener) {
+        this.listener = listener;
+    }
+
+    /** Returns the globally unique ID of this connection. */
+    public String id() {
+        return id;
+    }
+
+    /** Returns a number that is unique within this connection. */
+    public long nextNumber() {
+        return numbers.incrementAndGet();
+    }
+
+    public Mutex mutex() {
+        return mutex;
+    }
+
+    /** Returns the identity of the broker as an XA resource manager. */
+    public String brokerName() {
+        return brokerName;
+    }
+
+    public boolean isConnected() {
+        return socket != null;
+    }
+
+    /** Returns whether the link is closed or has failed permanently. */
+    public boolean hasEnded() {
+        return failure != null;
+    }
+
+    /** Throws the reason why the link has ended, if it has. */
+    public void checkUsable() throws JMSException {
+        WireException reason = failure;
+        if (reason != null) {
+            throw BrokerErrors.toException(reason);
+        }
+    }
+
+    /** Sends a request and waits for its response. The caller must not hold the mutex. */
+    public JmsFields call(JmsOperation operation, JmsFields fields) throws JMSException {
+        return submit(operation, fields).await();
+    }
+
+    /** Queues a request without blocking. */
+    public Request submit(JmsOperation operation, JmsFields fields) {
+        return enqueue(operation, fields, false);
+    }
+
+    /** Queues a request that has no response and is lost with its socket. */
+    public void submitOneWay(JmsOperation operation, JmsFields fields) {
+        enqueue(operation, fields, true);
+    }
+
+    /** Creates a resource, and creates it again whenever the broker has expired the connection. */
+    public void createResource(Object key, JmsOperation operation, JmsFields fields)
+            throws JMSException {
+        Request creation;
+        try (Mutex.Hold hold = mutex.hold()) {
+            creation = submit(operation, fields);
+            resources.put(key, new Resource(creation, fields));
+            creation.whenDone(
+                    () -> {
+                        if (creation.hasFailed()) {
+                            resources.remove(key);
+                        }
+                    });
+        }
+        creation.await();
+    }
+
+    public void forgetResource(Object key) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            resources.remove(key);
+        }
+    }
+
+    public boolean hasResource(Object key) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            return resources.containsKey(key);
+        }
+    }
+
+    private Request enqueue(JmsOperation operation, JmsFields fields, boolean isOneWay) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            Request request = requests.add(operation, fields, isOneWay);
+            failRequestsIfEnded();
+            transmit();
+            return request;
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private void transmit() {
+        while (socket != null && requests.canSend()) {
+            RemotingChannel channel = socket;
+            if (!requests.isAwaitingResponse()) {
+                quietSinceNs = System.nanoTime();
+            }
+            Request request = requests.takeNext();
+            RemotingCommand frame =
+                    RemotingCommand.request(request.operation.code(), Serialization.BINARY)
+                            .withBody(request.body);
+            if (request.isOneWay) {
+                channel.sendOneWay(frame);
+            } else {
+                channel.call(frame, REQUEST_TIMEOUT_MS)
+                        .whenComplete(
+                                (response, error) -> {
+                                    if (error == null) {
+                                        onResponse(channel, request, response);
+                                    } else {
+                                        detach(channel, String.valueOf(error.getMessage()));
+                                    }
+                                });
+            }
+        }
+    }
+
+    private void onResponse(RemotingChannel channel, Request request, RemotingCommand response) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            if (channel != socket) {
+                return;
+            }
+            if (response.code() != ResponseCode.SUCCESS
+                    && JmsError.of(response.code()) == JmsError.RECONNECT) {
+                detach(channel, String.valueOf(response.remark()));
+                return;
+            }
+            quietSinceNs = System.nanoTime();
+            hasResponded = true;
+            complete(request, response);
+            requests.answered(request);
+            if (requests.canSend()) {
+                changed.signalAll();
+            }
+        } catch (OutOfMemoryError e) {
+            detach(channel, "Failed to read a response: " + e);
+        } finally {
+            response.release();
+        }
+    }
+
+    private static void complete(Request request, RemotingCommand response) {
+        try {
+            request.complete(JmsFields.decode(Connector.bodyOf(response)));
+        } catch (WireException e) {
+            // The broker checks permissions before it looks up the outcome of an earlier attempt.
+            if (request.transmissions > 1 && e.responseCode() == JmsError.SECURITY.code()) {
+                request.fail(
+                        JmsError.INTERNAL.exception(
+                                "The outcome is unknown; a retry was rejected: " + e.getMessage()));
+            } else {
+                request.fail(e);
+            }
+        }
+    }
+
+    void onBrokerRequest(RemotingChannel channel, RemotingCommand request) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            if (channel != socket || request.code() != JmsOperation.DELIVER.code()) {
+                return;
+            }
+            quietSinceNs = System.nanoTime();
+            for (JmsFields item : JmsFields.decode(request.bodyBytes()).get(JmsField.ITEMS)) {
+                listener.onDelivery(item);
+                lastDeliveryId = item.get(JmsField.DELIVERY_ID);
+            }
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // Reconnecting returns the deliveries that did not reach a consumer.
+            detach(channel, "Failed to read a delivery: " + e);
+        }
+    }
+
+    /** Continues on a socket that has completed its handshake. */
+    void attach(RemotingChannel channel, String name, boolean hasExpired) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            if (hasEnded()) {
+                channel.close();
+                return;
+            }
+            requests.rewind();
+            socket = channel;
+            brokerName = name;
+            hasResponded = false;
+            listener.onConnected(hasExpired);
+            if (hasExpired && resources.values().stream().anyMatch(Resource::holdsMessages)) {
+                listener.onProblem(
+                        new JMSException(
+                                "The connection was restored after the broker had expired it;"
+                                        + " messages in its temporary destinations and non-durable"
+                                        + " subscriptions were discarded",
+                                "CONNECTION_EXPIRED"));
+            }
+            transmit();
+        }
+        channel.onClose(() -> detach(channel, "The socket was closed"));
+    }
+
+    /** Abandons a socket; whatever still arrives on it is ignored. */
+    void detach(RemotingChannel channel, String reason) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            if (channel == socket) {
+                socket = null;
+                lossReason = reason;
+                requests.rewind();
+                changed.signalAll();
+                channel.close();
+            }
+        }
+    }
+
+    /** Ends the link and fails all present and future requests. */
+    void end(WireException reason) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            if (hasEnded()) {
+                return;
+            }
+            failure = reason;
+            if (socket != null) {
+                detach(socket, "The connection has ended");
+            }
+            failRequestsIfEnded();
+            listener.onProblem(BrokerErrors.toException(reason));
+        }
+    }
+
+    private void failRequestsIfEnded() {
+        WireException reason = failure;
+        if (reason != null) {
+            requests.removeAll().forEach(request -> request.fail(reason));
+        }
+    }
+
+    /**
+     * Sends requests as the window opens, for the given time; returns false once the socket is
+     * lost.
+     */
+    boolean transmitFor(long durationMs) throws InterruptedException {
+        try (Mutex.Hold hold = mutex.hold()) {
+            long leftNs = TimeUnit.MILLISECONDS.toNanos(durationMs);
+            transmit();
+            while (isConnected() && leftNs > 0) {
+                leftNs = changed.awaitNanos(leftNs);
+                transmit();
+            }
+            return isConnected();
+        }
+    }
+
+    /** Returns how long the broker has sent nothing although a response is due. */
+    long unresponsiveMs() {
+        try (Mutex.Hold hold = mutex.hold()) {
+            return requests.isAwaitingResponse()
+                    ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - quietSinceNs)
+                    : 0;
+        }
+    }
+
+    List<Resource> resources() {
+        try (Mutex.Hold hold = mutex.hold()) {
+            return new ArrayList<>(resources.values());
+        }
+    }
+
+    /** Returns whether the broker has served a request on the latest socket. */
+    boolean hasResponded() {
+        return hasResponded;
+    }
+
+    String lossReason() {
+        return lossReason;
+    }
+
+    long lastDeliveryId() {
+        return lastDeliveryId;
+    }
+}

@@ -1,0 +1,202 @@
+package io.waystation.jms.link;
+
+import static io.waystation.jms.error.JmsExceptions.linked;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.waystation.jms.message.ClassAllowList;
+import io.waystation.wire.Credentials;
+import io.waystation.wire.jms.JmsProtocol;
+import io.waystation.wire.net.Addresses;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.UnsupportedEncodingException;
+import java.net.URLDecoder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import javax.jms.JMSException;
+import javax.jms.JMSSecurityException;
+
+/**
+ * A parsed {@code waystation://host:port,host:port?option=value&option=value}. Error messages never
+ * quote a password. Immutable.
+ */
+public final class ConnectionUrl {
+
+    private static final String SCHEME = "waystation://";
+    private static final int DEFAULT_PORT = 9876;
+    private static final Pattern SERVER = Pattern.compile("([\\w.-]+|\\[[\\w:.%]+])(:\\d+)?");
+    private static final List<String> OPTIONS =
+            Arrays.asList(
+                    "user",
+                    "password",
+                    "clientID",
+                    "prefetch",
+                    "prefetchBytes",
+                    "connectTimeoutMs",
+                    "failoverTimeoutMs",
+                    ClassAllowList.OPTION);
+
+    private final List<String> nameServers = new ArrayList<>();
+    private final Map<String, String> options = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private final int prefetch;
+    private final int prefetchBytes;
+    private final int connectTimeoutMs;
+    private final int failoverTimeoutMs;
+    private final ClassAllowList allowedClasses;
+
+    private ConnectionUrl(String url) {
+        if (!url.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+            throw new IllegalArgumentException(
+                    "it must start with " + SCHEME + ", as in " + SCHEME + "host:9876");
+        }
+        String[] parts = url.substring(SCHEME.length()).split("\\?", 2);
+        parseServers(parts[0].replaceFirst("/$", ""));
+        if (parts.length > 1) {
+            for (String option : parts[1].split("&", -1)) {
+                if (!option.isEmpty()) {
+                    parseOption(option);
+                }
+            }
+        }
+        prefetch = Math.max(1, number("prefetch", 256, 0, 10_000));
+        prefetchBytes = number("prefetchBytes", 1 << 20, 1, 16 << 20);
+        connectTimeoutMs = number("connectTimeoutMs", 10_000, 1, 3_600_000);
+        failoverTimeoutMs =
+                number("failoverTimeoutMs", 120_000, 1, JmsProtocol.OUTCOME_RETENTION_MS);
+        allowedClasses = ClassAllowList.parse(options.getOrDefault(ClassAllowList.OPTION, ""));
+    }
+
+    /**
+     * Parses a URL.
+     *
+     * @throws JMSException if it is malformed or has an unknown option
+     */
+    public static ConnectionUrl parse(@Nullable String url) throws JMSException {
+        try {
+            return new ConnectionUrl(url == null ? "" : url.trim());
+        } catch (IllegalArgumentException e) {
+            throw linked(
+                    new JMSException("Invalid connection URL: " + e.getMessage(), "INVALID_URL"),
+                    e);
+        }
+    }
+
+    private void parseServers(String list) {
+        if (list.contains("@") || list.contains("=")) {
+            throw new IllegalArgumentException(
+                    "credentials and options follow the servers, as in ?user=NAME&password=KEY");
+        }
+        for (String part : list.split("[,;]", -1)) {
+            Matcher server = SERVER.matcher(part.trim());
+            if (!server.matches()) {
+                throw new IllegalArgumentException("expected host:port but found '" + part + "'");
+            }
+            String address = server.group() + (server.group(2) == null ? ":" + DEFAULT_PORT : "");
+            Addresses.parse(address);
+            nameServers.add(address);
+        }
+    }
+
+    private void parseOption(String option) {
+        String[] parts = option.split("=", 2);
+        if (parts.length < 2) {
+            throw new IllegalArgumentException(
+                    "options have the form name=value; write & in a value as %26");
+        }
+        String name = parts[0].trim();
+        if (OPTIONS.stream().noneMatch(name::equalsIgnoreCase)) {
+            throw new IllegalArgumentException(
+                    "unknown option '" + name + "'; the options are " + OPTIONS);
+        }
+        if (options.put(name, unescape(name, parts[1])) != null) {
+            throw new IllegalArgumentException("option " + name + " is given twice");
+        }
+    }
+
+    private static String unescape(String name, String value) {
+        try {
+            // A plus sign is common in generated secrets and does not stand for a space here.
+            return URLDecoder.decode(value.replace("+", "%2B"), UTF_8.name());
+        } catch (UnsupportedEncodingException | IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "option " + name + " has a malformed escape; write % as %25");
+        }
+    }
+
+    private int number(String name, int defaultValue, int min, long max) {
+        String text = options.get(name);
+        if (text == null) {
+            return defaultValue;
+        }
+        int value = text.matches("\\d{1,9}") ? Integer.parseInt(text) : -1;
+        if (value < min || value > max) {
+            throw new IllegalArgumentException(
+                    name + " must be an integer from " + min + " to " + max);
+        }
+        return value;
+    }
+
+    /**
+     * Returns the given credentials, completed from the URL's; empty if there is no password.
+     *
+     * @throws JMSSecurityException if there is a password but no user
+     */
+    public Optional<Credentials> credentials(@Nullable String user, @Nullable String password)
+            throws JMSSecurityException {
+        String name = user == null || user.isEmpty() ? options.getOrDefault("user", "") : user;
+        String secret = password == null ? options.getOrDefault("password", "") : password;
+        if (secret.isEmpty()) {
+            // Legacy applications pass a name alone; a cluster with client users rejects them.
+            return Optional.empty();
+        }
+        if (name.isEmpty()) {
+            throw new JMSSecurityException("A password was given without a user");
+        }
+        return Optional.of(new Credentials(name, secret));
+    }
+
+    public @Nullable String clientId() {
+        return options.get("clientID");
+    }
+
+    /** Returns the maximum number of messages that a consumer requests at a time; at least 1. */
+    public int prefetch() {
+        return prefetch;
+    }
+
+    public int prefetchBytes() {
+        return prefetchBytes;
+    }
+
+    public ClassAllowList allowedClasses() {
+        return allowedClasses;
+    }
+
+    List<String> nameServers() {
+        return Collections.unmodifiableList(nameServers);
+    }
+
+    int connectTimeoutMs() {
+        return connectTimeoutMs;
+    }
+
+    int failoverTimeoutMs() {
+        return failoverTimeoutMs;
+    }
+
+    /** Returns the URL without its options. */
+    @Override
+    public String toString() {
+        return SCHEME + String.join(",", nameServers);
+    }
+}

@@ -1,0 +1,233 @@
+package io.waystation.jms.link;
+
+import io.waystation.wire.Credentials;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.Serialization;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.TopicRouteData;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsProtocol;
+import io.waystation.wire.net.Addresses;
+import io.waystation.wire.net.CallException;
+import io.waystation.wire.net.RemotingChannel;
+import io.waystation.wire.net.RemotingClient;
+import io.waystation.wire.net.RemotingOptions;
+import io.waystation.wire.net.RequestHandler;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Finds the master of the home group and opens sockets. Methods block and throw {@link
+ * WireException}. Used by one thread at a time.
+ */
+final class Connector implements AutoCloseable {
+
+    /** A master that does not respond for this long is abandoned even if it keeps its route. */
+    static final int RESPONSE_TIMEOUT_MS = 10_000;
+
+    /** How often the route is checked while the master does not respond. */
+    static final int ROUTE_CHECK_MS = 250;
+
+    private static final int LOOKUP_TIMEOUT_MS = 1_000;
+    private static final long AVOID_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MASTER_ID = 0;
+
+    private final RemotingClient client;
+    private final BooleanSupplier isOverdue;
+    private final List<String> nameServers;
+
+    /** When each name server last failed to respond. */
+    private final Map<String, Long> failedNs = new HashMap<>();
+
+    /** Creates a connector that stops waiting for a broker once {@code isOverdue} is true. */
+    Connector(
+            ConnectionUrl url,
+            Optional<Credentials> credentials,
+            RequestHandler handler,
+            BooleanSupplier isOverdue) {
+        this.isOverdue = isOverdue;
+        nameServers = new ArrayList<>(url.nameServers());
+        Collections.shuffle(nameServers);
+        // Above the send window, so that a backlog of writes never suspends reading.
+        RemotingOptions options =
+                new RemotingOptions()
+                        .writeHighBytes(4 * RequestQueue.IN_FLIGHT_BYTES_MAX)
+                        .credentials(() -> credentials);
+        client = new RemotingClient(SharedIoThreads.acquire(), handler, options);
+    }
+
+    /** Returns the master's address. Each call asks another name server, since one may be stale. */
+    String findMaster() {
+        String nameServer = nextNameServer();
+        try {
+            return masterIn(requestRoute(nameServer));
+        } catch (WireException e) {
+            if (e.responseCode() == ResponseCode.NO_PERMISSION) {
+                throw e;
+            }
+            if (e instanceof CallException) {
+                failedNs.put(nameServer, System.nanoTime());
+            }
+            WireException failure =
+                    JmsError.RECONNECT.exception("Name server " + nameServer + ": " + explain(e));
+            failure.initCause(e);
+            throw failure;
+        }
+    }
+
+    private String nextNameServer() {
+        failedNs.values().removeIf(timeNs -> System.nanoTime() - timeNs > AVOID_NS);
+        Collections.rotate(nameServers, 1);
+        return nameServers.stream()
+                .filter(address -> !failedNs.containsKey(address))
+                .findFirst()
+                .orElse(nameServers.get(0));
+    }
+
+    private byte[] requestRoute(String nameServer) {
+        RemotingChannel channel = join(client.connect(resolve(nameServer), LOOKUP_TIMEOUT_MS));
+        try {
+            RemotingCommand request =
+                    RemotingCommand.request(
+                                    RequestCode.GET_ROUTEINFO_BY_TOPIC, Serialization.BINARY)
+                            .add("topic", JmsProtocol.HOME_TOPIC)
+                            .add("acceptStandardJsonOnly", true);
+            return join(channel.call(request, LOOKUP_TIMEOUT_MS).thenApply(Connector::consume));
+        } finally {
+            channel.close();
+        }
+    }
+
+    /** Resolves the host here, so that slow DNS does not stall the shared I/O threads. */
+    private static InetSocketAddress resolve(String address) {
+        InetSocketAddress parsed = Addresses.parse(address);
+        InetSocketAddress resolved =
+                new InetSocketAddress(parsed.getHostString(), parsed.getPort());
+        if (resolved.isUnresolved()) {
+            throw JmsError.RECONNECT.exception("Unknown host " + parsed.getHostString());
+        }
+        return resolved;
+    }
+
+    private static String masterIn(byte[] route) {
+        return TopicRouteData.decode(route).brokers().stream()
+                .map(group -> group.addresses().get(MASTER_ID))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow(
+                        () -> JmsError.RECONNECT.exception("the JMS home group has no master"));
+    }
+
+    private static @Nullable String explain(WireException e) {
+        switch (e.responseCode()) {
+            case ResponseCode.TOPIC_NOT_EXIST:
+                return "no broker serves JMS; check that the home group has a master and that any"
+                        + " upgrade is finalized";
+            case ResponseCode.REQUEST_CODE_NOT_SUPPORTED:
+                return "this is not a name server port";
+            default:
+                return e.getMessage();
+        }
+    }
+
+    /** Returns whether a name server reports a master other than the given one. */
+    boolean isReplaced(String master) {
+        try {
+            return !findMaster().equals(master);
+        } catch (WireException e) {
+            return false;
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored")
+    RemotingChannel open(String master) throws InterruptedException {
+        CompletableFuture<RemotingChannel> opening =
+                client.connect(resolve(master), RESPONSE_TIMEOUT_MS);
+        try {
+            return await(opening, master);
+        } catch (WireException e) {
+            opening.thenAccept(RemotingChannel::close);
+            throw e;
+        }
+    }
+
+    JmsFields call(RemotingChannel channel, RemotingCommand request, String master)
+            throws InterruptedException {
+        CompletableFuture<byte[]> body =
+                channel.call(request, RESPONSE_TIMEOUT_MS).thenApply(Connector::consume);
+        return JmsFields.decode(await(body, master));
+    }
+
+    /** Waits for a slow master, but not for a frozen one that already has a successor. */
+    private <T> T await(CompletableFuture<T> result, String master) throws InterruptedException {
+        while (true) {
+            try {
+                return result.get(ROUTE_CHECK_MS, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException e) {
+                throw unwrap(e);
+            } catch (TimeoutException e) {
+                if ((isOverdue.getAsBoolean() || isReplaced(master)) && !result.isDone()) {
+                    throw JmsError.RECONNECT.exception("Broker " + master + " does not respond");
+                }
+            }
+        }
+    }
+
+    private static <T> T join(CompletableFuture<T> result) {
+        try {
+            return result.join();
+        } catch (CompletionException e) {
+            throw unwrap(e);
+        }
+    }
+
+    private static WireException unwrap(Exception wrapper) {
+        Throwable cause = wrapper.getCause();
+        return cause instanceof WireException
+                ? (WireException) cause
+                : JmsError.RECONNECT.exception(String.valueOf(cause));
+    }
+
+    private static byte[] consume(RemotingCommand response) {
+        try {
+            return bodyOf(response);
+        } finally {
+            response.release();
+        }
+    }
+
+    /** Returns the body of a successful response and throws the error of any other. */
+    static byte[] bodyOf(RemotingCommand response) {
+        if (response.code() != ResponseCode.SUCCESS) {
+            String remark = response.remark();
+            throw new WireException(
+                    response.code(),
+                    remark == null ? ResponseCode.describe(response.code()) : remark);
+        }
+        return response.bodyBytes();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        SharedIoThreads.release();
+    }
+}

@@ -1,0 +1,239 @@
+package io.waystation.jms.link;
+
+import io.waystation.jms.error.BrokerErrors;
+import io.waystation.jms.error.JmsExceptions;
+import io.waystation.wire.Credentials;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+import javax.jms.JMSException;
+
+/**
+ * The thread that keeps a link connected: it sends heartbeats, detects a lost or frozen master and
+ * resumes the connection on its successor. Public methods are thread-safe.
+ */
+public final class LinkSupervisor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LinkSupervisor.class);
+    private static final long HEARTBEAT_INTERVAL_MS = 1_000;
+    private static final long SUSPICION_MS = 500;
+    private static final long BACKOFF_MS_MIN = 20;
+    private static final long BACKOFF_MS_MAX = 1_000;
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
+
+    private final BrokerLink link;
+    private final ConnectionUrl url;
+    private final Connector connector;
+    private String master = "";
+    private long attempt;
+    private @Nullable Long epoch;
+    private boolean hasExpired;
+    private long outageStartNs;
+    private long outageLimitMs;
+    private volatile @Nullable Long closeStartNs;
+
+    private LinkSupervisor(BrokerLink link, ConnectionUrl url, Optional<Credentials> credentials) {
+        this.link = link;
+        this.url = url;
+        connector = new Connector(url, credentials, link::onBrokerRequest, this::isOverdue);
+        outageStartNs = System.nanoTime();
+        outageLimitMs = url.connectTimeoutMs();
+    }
+
+    /** Connects a link on the calling thread and supervises it until {@link #close}. */
+    public static LinkSupervisor connect(
+            BrokerLink link, ConnectionUrl url, Optional<Credentials> credentials)
+            throws JMSException {
+        LinkSupervisor supervisor = new LinkSupervisor(link, url, credentials);
+        boolean isStarted = false;
+        try {
+            RemotingChannel socket = supervisor.connectWithRetries();
+            Thread thread = new Thread(() -> supervisor.supervise(socket), "waystation-jms-link");
+            thread.setDaemon(true);
+            thread.start();
+            isStarted = true;
+            return supervisor;
+        } catch (WireException e) {
+            throw BrokerErrors.toException(e);
+        } catch (InterruptedException e) {
+            throw JmsExceptions.interrupted(e);
+        } finally {
+            if (!isStarted) {
+                supervisor.connector.close();
+            }
+        }
+    }
+
+    /** Shortens the failover timeout, so that closing does not wait long for an absent broker. */
+    public void beginClose() {
+        closeStartNs = System.nanoTime();
+    }
+
+    /** Frees the connection's resources on the broker and ends the link. */
+    public void close() throws JMSException {
+        WireException closed = JmsError.CONNECTION_UNKNOWN.exception("The connection is closed");
+        Request request;
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            request = link.submit(JmsOperation.DISCONNECT, new JmsFields());
+            request.whenDone(() -> link.end(closed));
+        }
+        request.awaitCleanup();
+    }
+
+    private void supervise(RemotingChannel first) {
+        outageLimitMs = url.failoverTimeoutMs();
+        try {
+            monitor(first);
+            outageStartNs = System.nanoTime();
+            while (!link.hasEnded()) {
+                LOG.info("Reconnecting after losing broker {}: {}", master, link.lossReason());
+                RemotingChannel socket = connectWithRetries();
+                LOG.info("Reconnected to broker {} after {} ms", master, elapsedMs(outageStartNs));
+                monitor(socket);
+                if (link.hasResponded()) {
+                    outageStartNs = System.nanoTime();
+                } else {
+                    // A broker that accepts connections but serves nothing is still an outage.
+                    backOff(JmsError.RECONNECT.exception(link.lossReason()));
+                }
+            }
+        } catch (InterruptedException | RuntimeException | Error e) {
+            link.end(
+                    failure(
+                            "The connection failed; the outcome of calls in progress is unknown",
+                            e));
+        } finally {
+            connector.close();
+        }
+    }
+
+    /** Returns when the socket is lost. */
+    private void monitor(RemotingChannel socket) throws InterruptedException {
+        long heartbeatNs = System.nanoTime();
+        while (link.transmitFor(Connector.ROUTE_CHECK_MS)) {
+            if (link.unresponsiveMs() > Connector.RESPONSE_TIMEOUT_MS
+                    || (link.unresponsiveMs() > SUSPICION_MS && connector.isReplaced(master))) {
+                link.detach(socket, "The broker does not respond");
+            } else if (elapsedMs(heartbeatNs) >= HEARTBEAT_INTERVAL_MS) {
+                heartbeatNs = System.nanoTime();
+                link.submit(JmsOperation.HEARTBEAT, new JmsFields());
+            }
+        }
+    }
+
+    private RemotingChannel connectWithRetries() throws InterruptedException {
+        // After a network glitch the same master is still there, even if no name server is.
+        boolean isMasterKnown = !master.isEmpty();
+        while (true) {
+            try {
+                if (!isMasterKnown) {
+                    master = connector.findMaster();
+                }
+                return handshake(connector.open(master));
+            } catch (WireException e) {
+                if (!isRetriable(JmsError.of(e.responseCode()))) {
+                    throw e;
+                }
+                isMasterKnown = false;
+                backOff(e);
+            }
+        }
+    }
+
+    private boolean isRetriable(JmsError error) {
+        switch (error) {
+            case RECONNECT:
+                return true;
+            case SECURITY:
+            case UNSUPPORTED:
+            case INTERNAL:
+            case FULL:
+                // These pass: a restarted node may not yet know its users or its feature level.
+                return epoch != null;
+            default:
+                return false;
+        }
+    }
+
+    private RemotingChannel handshake(RemotingChannel socket) throws InterruptedException {
+        try {
+            JmsFields request =
+                    new JmsFields()
+                            .with(JmsField.CONNECTION, link.id())
+                            .with(JmsField.ATTEMPT, ++attempt)
+                            .with(JmsField.EPOCH, epoch)
+                            .with(JmsField.LAST_DELIVERY, link.lastDeliveryId());
+            JmsFields response =
+                    connector.call(socket, JmsOperation.CONNECT.request(request), master);
+            hasExpired |= epoch != null && !epoch.equals(response.get(JmsField.EPOCH));
+            epoch = response.get(JmsField.EPOCH);
+            if (hasExpired) {
+                restoreResources(socket);
+            }
+            link.attach(socket, response.get(JmsField.NAME), hasExpired);
+            hasExpired = false;
+            return socket;
+        } catch (WireException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    private void restoreResources(RemotingChannel socket) throws InterruptedException {
+        LOG.warn(
+                "Broker {} had expired the connection; unacknowledged messages will be redelivered",
+                master);
+        for (Resource resource : link.resources()) {
+            try {
+                connector.call(
+                        socket, resource.creation.operation.request(resource.fields), master);
+            } catch (WireException e) {
+                // An unanswered creation is sent again and reports the error to its own caller.
+                if (resource.creation.isDone()
+                        || JmsError.of(e.responseCode()) == JmsError.RECONNECT) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Sleeps for about 5% of the outage so far, or throws if the outage has lasted too long. */
+    private void backOff(WireException cause) throws InterruptedException {
+        long outageMs = elapsedMs(outageStartNs);
+        if (isOverdue()) {
+            throw failure("Cannot connect to " + url + " after " + outageMs + " ms", cause);
+        }
+        Thread.sleep(Math.min(BACKOFF_MS_MAX, Math.max(BACKOFF_MS_MIN, outageMs / 20)));
+    }
+
+    private boolean isOverdue() {
+        long outageMs = elapsedMs(outageStartNs);
+        Long closingNs = closeStartNs;
+        return link.hasEnded()
+                || outageMs >= outageLimitMs
+                || (closingNs != null
+                        && Math.min(outageMs, elapsedMs(closingNs)) >= CLOSE_TIMEOUT_MS);
+    }
+
+    private static WireException failure(String message, Throwable cause) {
+        WireException failure =
+                JmsError.CONNECTION_UNKNOWN.exception(message + ": " + cause.getMessage());
+        failure.initCause(cause);
+        return failure;
+    }
+
+    private static long elapsedMs(long startNs) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+    }
+}

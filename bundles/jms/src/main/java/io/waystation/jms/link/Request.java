@@ -1,0 +1,104 @@
+package io.waystation.jms.link;
+
+import static java.util.Objects.requireNonNull;
+
+import io.waystation.jms.error.BrokerErrors;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+import javax.jms.JMSException;
+
+/** A request to the broker and its eventual response. Any thread may wait for it. */
+public final class Request {
+
+    final JmsOperation operation;
+    final byte[] body;
+
+    /** The request's sequence number, or for an unsequenced one the latest before it. */
+    final long sequence;
+
+    final boolean isOneWay;
+    int transmissions;
+    private final CompletableFuture<JmsFields> response = new CompletableFuture<>();
+
+    /** Not stages of the future, which a waiting thread might run without the mutex. */
+    private final List<Runnable> actions = new ArrayList<>();
+
+    Request(JmsOperation operation, byte[] body, long sequence, boolean isOneWay) {
+        this.operation = operation;
+        this.body = body;
+        this.sequence = sequence;
+        this.isOneWay = isOneWay;
+    }
+
+    /** Returns whether the request loses its meaning when its socket closes. */
+    boolean isBoundToSocket() {
+        return operation == JmsOperation.FLOW || operation == JmsOperation.HEARTBEAT;
+    }
+
+    void complete(JmsFields fields) {
+        response.complete(fields);
+        runActions();
+    }
+
+    void fail(WireException error) {
+        response.completeExceptionally(error);
+        runActions();
+    }
+
+    private void runActions() {
+        while (!actions.isEmpty()) {
+            actions.remove(0).run();
+        }
+    }
+
+    public boolean isDone() {
+        return response.isDone();
+    }
+
+    public boolean hasFailed() {
+        return response.isCompletedExceptionally();
+    }
+
+    /**
+     * Runs an action on success or failure, with the mutex held. The caller must hold it too. The
+     * action may run on an I/O thread: it must neither block nor submit requests.
+     */
+    public void whenDone(Runnable action) {
+        if (isDone()) {
+            action.run();
+        } else {
+            actions.add(action);
+        }
+    }
+
+    /**
+     * Waits for the response, through any failover. An interrupt does not end the wait, because the
+     * caller could then not tell whether the request took effect.
+     */
+    public JmsFields await() throws JMSException {
+        try {
+            return response.join();
+        } catch (CompletionException e) {
+            throw BrokerErrors.toException((WireException) requireNonNull(e.getCause()));
+        }
+    }
+
+    /** Waits for a request that frees resources, which a failed connection has lost anyway. */
+    public void awaitCleanup() throws JMSException {
+        try {
+            await();
+        } catch (JMSException e) {
+            if (BrokerErrors.errorOf(e) != JmsError.CONNECTION_UNKNOWN) {
+                throw e;
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.waystation.jms.link;
+
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.jms.JmsProtocol;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The unanswered requests of a connection, in order and within the send window. Guarded by the
+ * connection's mutex.
+ */
+final class RequestQueue {
+
+    static final int IN_FLIGHT_BYTES_MAX = 8 << 20;
+
+    private final Deque<Request> unsent = new ArrayDeque<>();
+    private final Set<Request> inFlight = new LinkedHashSet<>();
+    private long inFlightBytes;
+    private long sequence;
+
+    Request add(JmsOperation operation, JmsFields fields, boolean isOneWay) {
+        if (operation.isSequenced()) {
+            fields.with(JmsField.SEQUENCE, ++sequence);
+        }
+        Request request = new Request(operation, fields.encode(), sequence, isOneWay);
+        fields.with(JmsField.SEQUENCE, null);
+        if (request.body.length > JmsProtocol.REQUEST_BYTES_MAX) {
+            request.fail(
+                    JmsError.LIMIT_EXCEEDED.exception(
+                            operation + " exceeds " + JmsProtocol.REQUEST_BYTES_MAX + " bytes"));
+        } else {
+            unsent.add(request);
+        }
+        return request;
+    }
+
+    boolean canSend() {
+        if (unsent.isEmpty() || inFlight.isEmpty()) {
+            return !unsent.isEmpty();
+        }
+        long distance = unsent.element().sequence - inFlight.iterator().next().sequence;
+        return distance < JmsProtocol.SEQUENCE_WINDOW && inFlightBytes < IN_FLIGHT_BYTES_MAX;
+    }
+
+    Request takeNext() {
+        Request request = unsent.remove();
+        request.transmissions++;
+        if (!request.isOneWay) {
+            inFlight.add(request);
+            inFlightBytes += request.body.length;
+        }
+        return request;
+    }
+
+    void answered(Request request) {
+        if (inFlight.remove(request)) {
+            inFlightBytes -= request.body.length;
+        }
+    }
+
+    boolean isAwaitingResponse() {
+        return !inFlight.isEmpty();
+    }
+
+    /** Prepares to send all unanswered requests again on another socket. */
+    void rewind() {
+        for (Request request : removeAll()) {
+            if (request.isBoundToSocket()) {
+                request.complete(new JmsFields());
+            } else {
+                unsent.add(request);
+            }
+        }
+    }
+
+    List<Request> removeAll() {
+        List<Request> all = new ArrayList<>(inFlight);
+        all.addAll(unsent);
+        inFlight.clear();
+        unsent.clear();
+        inFlightBytes = 0;
+        return all;
+    }
+}

@@ -1,0 +1,86 @@
+package io.waystation.jms.session;
+
+import io.waystation.jms.error.JmsExceptions;
+import io.waystation.jms.link.Mutex;
+
+import java.util.concurrent.locks.Condition;
+
+import javax.jms.CompletionListener;
+import javax.jms.IllegalStateException;
+import javax.jms.JMSException;
+import javax.jms.Message;
+
+/**
+ * The incomplete asynchronous sends of a session, whose listeners are called in order (JMS 2.0,
+ * section 7.3). Thread-safe.
+ */
+final class AsyncSends {
+
+    private static final int PENDING_MAX = 2_048;
+    private static final long PENDING_BYTES_MAX = 16 << 20;
+
+    private final CallbackThread callbacks = new CallbackThread("waystation-jms-completion");
+    private final Mutex mutex;
+    private final Condition completed;
+    private int pending;
+    private long pendingBytes;
+
+    AsyncSends(Mutex mutex) {
+        this.mutex = mutex;
+        completed = mutex.newCondition();
+    }
+
+    /** Schedules the listener, then blocks while too many sends are incomplete. */
+    void add(
+            JmsExceptions.Action confirmation,
+            int bytes,
+            Message message,
+            CompletionListener listener) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            callbacks.execute(() -> complete(confirmation, bytes, message, listener));
+            pending++;
+            pendingBytes += bytes;
+            while ((pending >= PENDING_MAX || pendingBytes >= PENDING_BYTES_MAX)
+                    && !callbacks.isCurrent()) {
+                completed.awaitUninterruptibly();
+            }
+        }
+    }
+
+    private void complete(
+            JmsExceptions.Action confirmation,
+            int bytes,
+            Message message,
+            CompletionListener listener) {
+        try {
+            confirmation.run();
+            listener.onCompletion(message);
+        } catch (JMSException e) {
+            listener.onException(message, e);
+        } finally {
+            try (Mutex.Hold hold = mutex.hold()) {
+                pending--;
+                pendingBytes -= bytes;
+                completed.signalAll();
+            }
+        }
+    }
+
+    /**
+     * Waits until all listeners have returned, before an action that they must not take themselves.
+     */
+    void awaitBefore(String action) throws IllegalStateException {
+        checkNotInListener(action);
+        try (Mutex.Hold hold = mutex.hold()) {
+            while (pending > 0) {
+                completed.awaitUninterruptibly();
+            }
+        }
+    }
+
+    void checkNotInListener(String action) throws IllegalStateException {
+        if (callbacks.isCurrent()) {
+            throw new IllegalStateException("A CompletionListener must not " + action);
+        }
+    }
+}

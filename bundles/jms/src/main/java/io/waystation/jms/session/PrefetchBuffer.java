@@ -1,0 +1,167 @@
+package io.waystation.jms.session;
+
+import io.waystation.jms.link.BrokerLink;
+import io.waystation.jms.link.ConnectionUrl;
+import io.waystation.jms.link.Request;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The deliveries that a consumer has not yet passed to the application, and the credit that limits
+ * them. Guarded by the connection's mutex.
+ *
+ * <p>Credit is granted only when the application asks for a message. The window starts at one
+ * message and grows while the application consumes quickly, so an idle, slow or short-lived
+ * consumer does not withhold messages from others.
+ */
+final class PrefetchBuffer {
+
+    /** The window grows by one message for this many that are consumed. */
+    private static final int GROWTH_DIVISOR = 4;
+
+    /** An application that takes longer than this for a message halves the window. */
+    private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final BrokerLink link;
+    private final ConnectionUrl url;
+    private final long consumerNumber;
+    private final Runnable onChange;
+    private final Deque<JmsFields> deliveries = new ArrayDeque<>();
+
+    // What is buffered plus what the broker may still send.
+    private int outstanding;
+    private long outstandingBytes;
+
+    private int streak;
+    private boolean isProcessing;
+    private long lastTakenNs;
+    private long lastTakenId;
+    private int recallsInFlight;
+    private boolean isDraining;
+
+    PrefetchBuffer(BrokerLink link, ConnectionUrl url, long consumerNumber, Runnable onChange) {
+        this.link = link;
+        this.url = url;
+        this.consumerNumber = consumerNumber;
+        this.onChange = onChange;
+    }
+
+    void add(JmsFields delivery) {
+        if (recallsInFlight == 0) {
+            deliveries.add(delivery);
+            onChange.run();
+        }
+    }
+
+    /** Requests more messages if the window has room, and returns whether one is buffered. */
+    boolean fill() {
+        if (isProcessing) {
+            isProcessing = false;
+            boolean wasSlow = System.nanoTime() - lastTakenNs > SLOW_NS;
+            streak = wasSlow ? streak / 2 : Math.min(streak + 1, GROWTH_DIVISOR * url.prefetch());
+        }
+        if (canGrant()
+                && (outstanding <= window() / 2 || outstandingBytes <= url.prefetchBytes() / 2)) {
+            link.submitOneWay(JmsOperation.FLOW, grant());
+        }
+        return !deliveries.isEmpty();
+    }
+
+    JmsFields take() {
+        JmsFields delivery = deliveries.remove();
+        outstanding--;
+        outstandingBytes -= sizeOf(delivery);
+        lastTakenId = delivery.get(JmsField.DELIVERY_ID);
+        lastTakenNs = System.nanoTime();
+        isProcessing = true;
+        return delivery;
+    }
+
+    /** Undoes the last {@link #take}. */
+    void putBack(JmsFields delivery) {
+        deliveries.addFirst(delivery);
+        outstanding++;
+        outstandingBytes += sizeOf(delivery);
+        lastTakenId = delivery.get(JmsField.DELIVERY_ID) - 1;
+    }
+
+    /**
+     * Requests the messages that are available now and gives up the remaining credit. Requires
+     * {@link #canGrant}.
+     */
+    Request drain() {
+        Request request = link.submit(JmsOperation.FLOW, grant().with(JmsField.DRAIN, true));
+        isDraining = true;
+        request.whenDone(
+                () -> {
+                    isDraining = false;
+                    clearCredit();
+                    onChange.run();
+                });
+        return request;
+    }
+
+    /**
+     * Returns the buffered messages to the broker, with {@code RECALL} or {@code CLOSE_CONSUMER}.
+     */
+    Request giveBack(JmsOperation operation) {
+        deliveries.clear();
+        clearCredit();
+        streak = 0;
+        recallsInFlight++;
+        Request request =
+                link.submit(operation, request().with(JmsField.LAST_DELIVERY, lastTakenId));
+        request.whenDone(
+                () -> {
+                    recallsInFlight--;
+                    onChange.run();
+                });
+        return request;
+    }
+
+    void onConnected(boolean hasExpired) {
+        if (hasExpired) {
+            deliveries.clear();
+        }
+        clearCredit();
+    }
+
+    boolean isEmpty() {
+        return deliveries.isEmpty();
+    }
+
+    /** Returns false while a request that resets the credit is in flight. */
+    boolean canGrant() {
+        return recallsInFlight == 0 && !isDraining;
+    }
+
+    private int window() {
+        return Math.max(1, streak / GROWTH_DIVISOR);
+    }
+
+    private JmsFields grant() {
+        int count = Math.max(0, window() - outstanding);
+        long bytes = Math.max(0, url.prefetchBytes() - outstandingBytes);
+        outstanding += count;
+        outstandingBytes += bytes;
+        return request().with(JmsField.COUNT, count).with(JmsField.BYTES, bytes);
+    }
+
+    private void clearCredit() {
+        outstanding = deliveries.size();
+        outstandingBytes = deliveries.stream().mapToLong(PrefetchBuffer::sizeOf).sum();
+    }
+
+    private JmsFields request() {
+        return new JmsFields().with(JmsField.CONSUMER, consumerNumber);
+    }
+
+    private static long sizeOf(JmsFields delivery) {
+        return delivery.get(JmsField.MESSAGE).length;
+    }
+}

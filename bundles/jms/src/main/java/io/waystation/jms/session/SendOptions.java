@@ -1,0 +1,127 @@
+package io.waystation.jms.session;
+
+import javax.jms.DeliveryMode;
+import javax.jms.JMSException;
+import javax.jms.Message;
+import javax.jms.MessageProducer;
+
+/**
+ * The validated options of a producer, as {@link MessageProducer} defines them. Times are in
+ * milliseconds. Not thread-safe.
+ */
+public class SendOptions {
+
+    private static final int PRIORITY_MAX = 9;
+
+    private int deliveryMode = Message.DEFAULT_DELIVERY_MODE;
+    private int priority = Message.DEFAULT_PRIORITY;
+    private long timeToLiveMs = Message.DEFAULT_TIME_TO_LIVE;
+    private long deliveryDelayMs = Message.DEFAULT_DELIVERY_DELAY;
+    private boolean disableMessageId;
+    private boolean disableMessageTimestamp;
+
+    /** Called before each access; a producer that can be closed overrides it. */
+    void checkOpen() throws JMSException {}
+
+    /** Returns a copy with the options that one send overrides. */
+    final SendOptions with(int newDeliveryMode, int newPriority, long newTimeToLiveMs)
+            throws JMSException {
+        checkOpen();
+        SendOptions copy = new SendOptions();
+        copy.setDeliveryMode(newDeliveryMode);
+        copy.setPriority(newPriority);
+        copy.setTimeToLive(newTimeToLiveMs);
+        copy.deliveryDelayMs = deliveryDelayMs;
+        copy.disableMessageTimestamp = disableMessageTimestamp;
+        return copy;
+    }
+
+    /** Sets the headers that follow from these options. */
+    final void applyTo(Message message, long nowMs) throws JMSException {
+        message.setJMSDeliveryMode(deliveryMode);
+        message.setJMSPriority(priority);
+        message.setJMSTimestamp(disableMessageTimestamp ? 0 : nowMs);
+        message.setJMSExpiration(timeToLiveMs <= 0 ? 0 : after(nowMs, timeToLiveMs));
+        try {
+            message.setJMSDeliveryTime(after(nowMs, deliveryDelayMs));
+        } catch (AbstractMethodError ignored) {
+            // A message of a JMS 1.1 provider does not have this header.
+        }
+    }
+
+    private static long after(long nowMs, long durationMs) {
+        return nowMs + Math.min(durationMs, Long.MAX_VALUE - nowMs);
+    }
+
+    public void setDeliveryMode(int value) throws JMSException {
+        checkOpen();
+        if (value != DeliveryMode.PERSISTENT && value != DeliveryMode.NON_PERSISTENT) {
+            throw new JMSException(
+                    "The delivery mode must be PERSISTENT or NON_PERSISTENT: " + value);
+        }
+        deliveryMode = value;
+    }
+
+    public int getDeliveryMode() throws JMSException {
+        checkOpen();
+        return deliveryMode;
+    }
+
+    public void setPriority(int value) throws JMSException {
+        checkOpen();
+        if (value < 0 || value > PRIORITY_MAX) {
+            throw new JMSException("The priority must be between 0 and 9: " + value);
+        }
+        priority = value;
+    }
+
+    public int getPriority() throws JMSException {
+        checkOpen();
+        return priority;
+    }
+
+    /** Zero or less means unlimited: frameworks pass -1 for that. */
+    public void setTimeToLive(long value) throws JMSException {
+        checkOpen();
+        timeToLiveMs = value;
+    }
+
+    public long getTimeToLive() throws JMSException {
+        checkOpen();
+        return timeToLiveMs;
+    }
+
+    public void setDeliveryDelay(long value) throws JMSException {
+        checkOpen();
+        if (value < 0) {
+            throw new JMSException("The delivery delay must not be negative: " + value);
+        }
+        deliveryDelayMs = value;
+    }
+
+    public long getDeliveryDelay() throws JMSException {
+        checkOpen();
+        return deliveryDelayMs;
+    }
+
+    /** Records the hint; every message gets an ID regardless. */
+    public void setDisableMessageID(boolean value) throws JMSException {
+        checkOpen();
+        disableMessageId = value;
+    }
+
+    public boolean getDisableMessageID() throws JMSException {
+        checkOpen();
+        return disableMessageId;
+    }
+
+    public void setDisableMessageTimestamp(boolean value) throws JMSException {
+        checkOpen();
+        disableMessageTimestamp = value;
+    }
+
+    public boolean getDisableMessageTimestamp() throws JMSException {
+        checkOpen();
+        return disableMessageTimestamp;
+    }
+}

@@ -1,0 +1,224 @@
+package io.waystation.jms.session;
+
+import static io.waystation.jms.error.JmsExceptions.linked;
+
+import io.waystation.jms.error.BrokerErrors;
+import io.waystation.jms.error.JmsExceptions;
+import io.waystation.jms.link.BrokerLink;
+import io.waystation.jms.link.Mutex;
+import io.waystation.jms.link.Request;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+
+import java.util.Collections;
+import java.util.List;
+
+import javax.jms.IllegalStateException;
+import javax.jms.JMSException;
+import javax.jms.Session;
+import javax.jms.TransactionRolledBackException;
+
+/**
+ * Applies a session's acknowledge mode or transaction to what it sends and receives. Thread-safe.
+ */
+final class SessionWork {
+
+    private static final int LAZY_ACKNOWLEDGEMENTS_MAX = 64;
+
+    private final BrokerLink link;
+    private final Dispatcher dispatcher;
+    private UnitOfWork current = new UnitOfWork();
+    private UnitOfWork lazy = new UnitOfWork();
+
+    /** The session mode. An XA session is transacted within a branch and automatic outside. */
+    private volatile int mode;
+
+    private volatile boolean isAborted;
+
+    SessionWork(BrokerLink link, Dispatcher dispatcher, int mode) {
+        this.link = link;
+        this.dispatcher = dispatcher;
+        this.mode = mode;
+    }
+
+    boolean isTransacted() {
+        return mode == Session.SESSION_TRANSACTED;
+    }
+
+    boolean isAutomatic() {
+        return mode == Session.AUTO_ACKNOWLEDGE || mode == Session.DUPS_OK_ACKNOWLEDGE;
+    }
+
+    /**
+     * Sends a message or adds it to the transaction.
+     *
+     * @param mayBuffer whether the broker need not see the message before the commit
+     * @return an action that waits until the message is accepted
+     */
+    JmsExceptions.Action send(byte[] envelope, boolean mayBuffer) throws JMSException {
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            link.checkUsable();
+            checkNotAborted();
+            if (!isTransacted()) {
+                JmsFields fields =
+                        new JmsFields()
+                                .with(JmsField.MESSAGES, Collections.singletonList(envelope));
+                return link.submit(JmsOperation.SEND, fields)::await;
+            }
+            if (mayBuffer && current.buffer(envelope)) {
+                return () -> {};
+            }
+            return current.stage(link, envelope)::await;
+        }
+    }
+
+    /** Records a delivery that the application is about to see. */
+    void addDelivery(JmsFields delivery) {
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            current.addDelivery(delivery);
+        }
+    }
+
+    /** Records a synchronous receive; returns false if the message went back to the broker. */
+    boolean addReceived(JmsFields delivery, boolean isLastBuffered) throws JMSException {
+        // Separate from the current unit, which may hold the message of a running listener.
+        UnitOfWork received = new UnitOfWork();
+        received.addDelivery(delivery);
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            if (isAborted) {
+                received.rollBack(link);
+                return false;
+            }
+            if (!isAutomatic()) {
+                current.addDeliveriesOf(received);
+                return true;
+            }
+        }
+        return settle(received, isLastBuffered);
+    }
+
+    /** Acknowledges after a listener has returned, if the mode requires it. */
+    void acknowledgeAutomatically(boolean isLastBuffered) throws JMSException {
+        if (isAborted) {
+            rollBack();
+        } else if (isAutomatic()) {
+            settle(takeCurrent(), isLastBuffered);
+        }
+    }
+
+    private boolean settle(UnitOfWork unit, boolean isLastBuffered) throws JMSException {
+        if (mode == Session.DUPS_OK_ACKNOWLEDGE) {
+            try (Mutex.Hold hold = link.mutex().hold()) {
+                lazy.addDeliveriesOf(unit);
+                if (isLastBuffered || lazy.deliveryCount() >= LAZY_ACKNOWLEDGEMENTS_MAX) {
+                    flushLazyAcknowledgements();
+                }
+            }
+            return true;
+        }
+        try {
+            awaitAll(unit.acknowledge(link));
+            return true;
+        } catch (IllegalStateException takenBack) {
+            return false;
+        }
+    }
+
+    /** The caller holds the mutex. */
+    void flushLazyAcknowledgements() {
+        if (!lazy.isEmpty()) {
+            lazy.acknowledge(link);
+            lazy = new UnitOfWork();
+        }
+    }
+
+    void acknowledge(UnitOfWork unit) throws JMSException {
+        awaitAll(unit.acknowledge(link));
+    }
+
+    /** Commits what {@link #takeCurrent} has returned. */
+    void commit(UnitOfWork unit) throws JMSException {
+        link.checkUsable();
+        if (unit.isEmpty()) {
+            return;
+        }
+        try {
+            link.call(JmsOperation.COMMIT, unit.toFields());
+        } catch (JMSException e) {
+            beginRollback(unit);
+            if (e instanceof TransactionRolledBackException || BrokerErrors.isOutcomeUnknown(e)) {
+                throw e;
+            }
+            throw linked(
+                    new TransactionRolledBackException(
+                            "The transaction was rolled back: " + e.getMessage(), e.getErrorCode()),
+                    e);
+        }
+    }
+
+    /** Discards uncommitted messages and has unacknowledged ones redelivered. */
+    void rollBack() throws JMSException {
+        awaitAll(beginRollback(takeCurrent()));
+    }
+
+    List<Request> beginRollback(UnitOfWork unit) {
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            flushLazyAcknowledgements();
+            // In this order other consumers, too, get the oldest messages first.
+            List<Request> requests = unit.rollBack(link);
+            if (unit.deliveryCount() > 0) {
+                recallPrefetched();
+            }
+            return requests;
+        }
+    }
+
+    /**
+     * Empties the consumers' buffers, so that redelivered messages come first again. The caller
+     * holds the mutex across this and the rollback.
+     */
+    void recallPrefetched() {
+        dispatcher.consumers().forEach(consumer -> consumer.buffer.giveBack(JmsOperation.RECALL));
+    }
+
+    UnitOfWork takeCurrent() {
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            UnitOfWork unit = current;
+            current = new UnitOfWork();
+            return unit;
+        }
+    }
+
+    void enterBranch() {
+        mode = Session.SESSION_TRANSACTED;
+        isAborted = false;
+    }
+
+    /**
+     * Ends the association with an XA branch and returns its work.
+     *
+     * @param aborted whether the application still believes that it is in the transaction; further
+     *     work is then refused instead of being committed automatically
+     */
+    UnitOfWork leaveBranch(boolean aborted) {
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            isAborted = aborted;
+            mode = Session.AUTO_ACKNOWLEDGE;
+            return takeCurrent();
+        }
+    }
+
+    void checkNotAborted() throws TransactionRolledBackException {
+        if (isAborted) {
+            throw new TransactionRolledBackException(
+                    "The transaction manager has rolled the transaction back; begin a new one");
+        }
+    }
+
+    private static void awaitAll(List<Request> requests) throws JMSException {
+        for (Request request : requests) {
+            request.await();
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.waystation.jms.session;
+
+import io.waystation.jms.link.BrokerLink;
+import io.waystation.jms.link.Request;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.jms.JmsProtocol;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Sent messages and deliveries that are committed, acknowledged or rolled back together. Not
+ * thread-safe.
+ */
+final class UnitOfWork {
+
+    private static final int BUFFERED_MAX = 1_000;
+    private static final int BUFFERED_BYTES_MAX = 512 << 10;
+
+    private final List<Long> deliveryIds = new ArrayList<>();
+
+    /** Messages travel with the commit, so that a small transaction is a single request. */
+    private final List<byte[]> buffered = new ArrayList<>();
+
+    private int bufferedBytes;
+    private int staged;
+
+    /** Null until messages are staged on the broker. */
+    private @Nullable Long transactionNumber;
+
+    void addDelivery(JmsFields delivery) {
+        deliveryIds.add(delivery.get(JmsField.DELIVERY_ID));
+    }
+
+    void addDeliveriesOf(UnitOfWork other) {
+        deliveryIds.addAll(other.deliveryIds);
+    }
+
+    int deliveryCount() {
+        return deliveryIds.size();
+    }
+
+    boolean isEmpty() {
+        return deliveryIds.isEmpty() && buffered.isEmpty() && transactionNumber == null;
+    }
+
+    /** Keeps a message for the commit; returns false if the buffer has no room for it. */
+    boolean buffer(byte[] envelope) {
+        if (buffered.size() >= BUFFERED_MAX
+                || bufferedBytes + envelope.length > BUFFERED_BYTES_MAX) {
+            return false;
+        }
+        bufferedBytes += envelope.length;
+        buffered.add(envelope);
+        return true;
+    }
+
+    /**
+     * Stages the buffered messages and one more. On failure only that one is dropped. The caller
+     * holds the mutex.
+     */
+    Request stage(BrokerLink link, byte[] envelope) {
+        if (transactionNumber == null) {
+            transactionNumber = link.nextNumber();
+        }
+        List<byte[]> earlier = new ArrayList<>(buffered);
+        int earlierBytes = bufferedBytes;
+        buffered.add(envelope);
+        int count = buffered.size();
+        Request request =
+                link.submit(
+                        JmsOperation.SEND,
+                        new JmsFields()
+                                .with(JmsField.TRANSACTION, transactionNumber)
+                                .with(JmsField.MESSAGES, buffered));
+        staged += count;
+        buffered.clear();
+        bufferedBytes = 0;
+        request.whenDone(
+                () -> {
+                    if (request.hasFailed()) {
+                        staged -= count;
+                        buffered.addAll(0, earlier);
+                        bufferedBytes += earlierBytes;
+                    }
+                });
+        return request;
+    }
+
+    /** Returns the fields of {@code COMMIT} and {@code XA_END}. */
+    JmsFields toFields() {
+        return idsBetween(0, deliveryIds.size())
+                .with(JmsField.TRANSACTION, transactionNumber)
+                .with(JmsField.COUNT, staged)
+                .with(JmsField.MESSAGES, buffered);
+    }
+
+    List<Request> acknowledge(BrokerLink link) {
+        return submitDeliveries(link, JmsOperation.ACKNOWLEDGE);
+    }
+
+    List<Request> rollBack(BrokerLink link) {
+        List<Request> requests = submitDeliveries(link, JmsOperation.ROLLBACK);
+        if (transactionNumber != null) {
+            requests.add(
+                    link.submit(
+                            JmsOperation.ROLLBACK,
+                            new JmsFields().with(JmsField.TRANSACTION, transactionNumber)));
+        }
+        return requests;
+    }
+
+    private List<Request> submitDeliveries(BrokerLink link, JmsOperation operation) {
+        List<Request> requests = new ArrayList<>();
+        for (int from = 0; from < deliveryIds.size(); from += JmsProtocol.LIST_SIZE_MAX) {
+            int to = Math.min(deliveryIds.size(), from + JmsProtocol.LIST_SIZE_MAX);
+            requests.add(link.submit(operation, idsBetween(from, to)));
+        }
+        return requests;
+    }
+
+    private JmsFields idsBetween(int from, int to) {
+        long[] ids = new long[to - from];
+        Arrays.setAll(ids, i -> deliveryIds.get(from + i));
+        return new JmsFields().with(JmsField.DELIVERY_IDS, ids);
+    }
+}

@@ -1,0 +1,285 @@
+package io.waystation.jms.session;
+
+import io.waystation.jms.link.BrokerLink;
+import io.waystation.jms.link.Mutex;
+import io.waystation.jms.link.Request;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.TimeUnit;
+
+import javax.jms.Destination;
+import javax.jms.IllegalStateException;
+import javax.jms.JMSConsumer;
+import javax.jms.JMSException;
+import javax.jms.Message;
+import javax.jms.MessageFormatException;
+import javax.jms.MessageListener;
+import javax.jms.Queue;
+import javax.jms.QueueReceiver;
+import javax.jms.Topic;
+import javax.jms.TopicSubscriber;
+
+/** A consumer of a queue or subscription. Used by its session's thread; any thread may close it. */
+public final class WaystationConsumer implements QueueReceiver, TopicSubscriber {
+
+    /** The timeout of a receive that does not wait for new messages. */
+    public static final long NO_WAIT = -1;
+
+    /**
+     * How long a receive whose time is up waits for the broker to confirm that it has no message.
+     */
+    private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
+
+    final PrefetchBuffer buffer;
+    private final WaystationSession session;
+    private final WaystationConnection connection;
+    private final BrokerLink link;
+    private final Dispatcher dispatcher;
+    private final long number;
+    private final Destination destination;
+    private final @Nullable String selector;
+    private final boolean noLocal;
+    private volatile @Nullable MessageListener listener;
+    private boolean isClosing;
+    private volatile @Nullable Request closeRequest;
+
+    private WaystationConsumer(WaystationSession session, JmsFields definition) {
+        this.session = session;
+        connection = session.connection;
+        link = connection.link;
+        dispatcher = session.dispatcher;
+        number = link.nextNumber();
+        destination = connection.destinations.resolve(definition.get(JmsField.DESTINATION));
+        selector = definition.find(JmsField.SELECTOR);
+        noLocal = definition.is(JmsField.NO_LOCAL);
+        buffer = new PrefetchBuffer(link, connection.url, number, dispatcher::wake);
+    }
+
+    /** Opens a consumer from the fields of {@code OPEN_CONSUMER}. */
+    static WaystationConsumer open(WaystationSession session, JmsFields definition)
+            throws JMSException {
+        WaystationConsumer consumer = new WaystationConsumer(session, definition);
+        consumer.link.createResource(
+                consumer,
+                JmsOperation.OPEN_CONSUMER,
+                definition.with(JmsField.CONSUMER, consumer.number));
+        try (Mutex.Hold hold = consumer.link.mutex().hold()) {
+            session.checkOpen();
+            session.connection.buffers.put(consumer.number, consumer.buffer);
+            session.dispatcher.add(consumer);
+        } catch (IllegalStateException closedMeanwhile) {
+            consumer.close();
+            throw closedMeanwhile;
+        }
+        return consumer;
+    }
+
+    @Override
+    public @Nullable Message receive() throws JMSException {
+        return receive(0);
+    }
+
+    @Override
+    public @Nullable Message receive(long timeoutMs) throws JMSException {
+        return receiveAs(message -> message, timeoutMs);
+    }
+
+    @Override
+    public @Nullable Message receiveNoWait() throws JMSException {
+        return receive(NO_WAIT);
+    }
+
+    /** See {@link JMSConsumer#receiveBody(Class, long)}. */
+    public <T> @Nullable T receiveBody(Class<T> type, long timeoutMs) throws JMSException {
+        return receiveAs(
+                message -> {
+                    T body = message.getBody(type);
+                    if (body == null) {
+                        throw new MessageFormatException("The message has no body");
+                    }
+                    return body;
+                },
+                timeoutMs);
+    }
+
+    private interface Extractor<T> {
+        T from(Message message) throws JMSException;
+    }
+
+    private <T> @Nullable T receiveAs(Extractor<T> extractor, long timeoutMs) throws JMSException {
+        checkOpen();
+        if (listener != null) {
+            throw new IllegalStateException(
+                    "A consumer with a MessageListener cannot receive synchronously");
+        }
+        long startNs = System.nanoTime();
+        long timeoutNs =
+                timeoutMs == 0
+                        ? Long.MAX_VALUE
+                        : TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeoutMs));
+        while (true) {
+            try (Dispatcher.Turn turn = nextTurn(startNs, timeoutNs)) {
+                if (turn == null) {
+                    return null;
+                }
+                Message message =
+                        connection.reader.readDelivered(turn.delivery, session::acknowledge);
+                if (message != null) {
+                    T result = extract(extractor, message, turn.delivery);
+                    if (session.work.addReceived(turn.delivery, turn.isLastBuffered)) {
+                        return result;
+                    }
+                }
+            }
+        }
+    }
+
+    /**
+     * On failure the message stays first in line, unless the application acknowledges or commits.
+     */
+    private <T> T extract(Extractor<T> extractor, Message message, JmsFields delivery)
+            throws JMSException {
+        try {
+            return extractor.from(message);
+        } catch (JMSException | RuntimeException | Error e) {
+            try (Mutex.Hold hold = link.mutex().hold()) {
+                if (session.work.isAutomatic()) {
+                    buffer.putBack(delivery);
+                } else {
+                    session.work.addDelivery(delivery);
+                }
+            }
+            throw e;
+        }
+    }
+
+    private Dispatcher.@Nullable Turn nextTurn(long startNs, long timeoutNs) throws JMSException {
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            session.work.checkNotAborted();
+            return awaitMessage(startNs, timeoutNs) || drain()
+                    ? dispatcher.begin(buffer.take(), this, null)
+                    : null;
+        }
+    }
+
+    /**
+     * Waits until a message can be taken; returns false on timeout or close. The caller holds the
+     * mutex.
+     */
+    boolean awaitMessage(long startNs, long timeoutNs) throws JMSException {
+        while (isActive()) {
+            link.checkUsable();
+            if (connection.isDelivering() && buffer.fill()) {
+                return true;
+            }
+            long leftNs = timeoutNs - (System.nanoTime() - startNs);
+            if (leftNs <= 0) {
+                break;
+            }
+            dispatcher.awaitChange(leftNs);
+        }
+        return false;
+    }
+
+    /** Makes sure that a short timeout does not miss a message that the broker already has. */
+    private boolean drain() throws JMSException {
+        long deadlineNs = System.nanoTime() + DRAIN_TIMEOUT_NS;
+        Request request = null;
+        while (isActive() && connection.isDelivering() && deadlineNs - System.nanoTime() > 0) {
+            if (!buffer.isEmpty()) {
+                return true;
+            } else if (request == null && buffer.canGrant()) {
+                request = buffer.drain();
+            } else if (request != null && request.isDone()) {
+                request.await();
+                break;
+            } else {
+                dispatcher.awaitChange(deadlineNs - System.nanoTime());
+            }
+        }
+        return false;
+    }
+
+    private boolean isActive() {
+        return !isClosing && !dispatcher.isShutDown();
+    }
+
+    /** Returns the listener that gets the next message. The caller holds the mutex. */
+    @Nullable MessageListener listener() {
+        return isClosing ? null : listener;
+    }
+
+    @Override
+    public @Nullable MessageListener getMessageListener() throws JMSException {
+        checkOpen();
+        return listener;
+    }
+
+    @Override
+    public void setMessageListener(@Nullable MessageListener newListener) throws JMSException {
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            checkOpen();
+            if (listener != null && newListener == null) {
+                buffer.giveBack(JmsOperation.RECALL);
+            }
+            listener = newListener;
+            dispatcher.listenersChanged();
+        }
+    }
+
+    @Override
+    public @Nullable String getMessageSelector() throws JMSException {
+        checkOpen();
+        return selector;
+    }
+
+    @Override
+    public Queue getQueue() throws JMSException {
+        checkOpen();
+        return (Queue) destination;
+    }
+
+    @Override
+    public Topic getTopic() throws JMSException {
+        checkOpen();
+        return (Topic) destination;
+    }
+
+    @Override
+    public boolean getNoLocal() throws JMSException {
+        checkOpen();
+        return noLocal;
+    }
+
+    @Override
+    public void close() throws JMSException {
+        beginClose().awaitCleanup();
+    }
+
+    /** Waits for a delivery in progress, but not for the broker. */
+    Request beginClose() {
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            isClosing = true;
+            dispatcher.wake();
+            dispatcher.awaitIdle(this);
+            if (closeRequest == null) {
+                dispatcher.remove(this);
+                connection.buffers.remove(number);
+                link.forgetResource(this);
+                session.work.flushLazyAcknowledgements();
+                closeRequest = buffer.giveBack(JmsOperation.CLOSE_CONSUMER);
+            }
+            return closeRequest;
+        }
+    }
+
+    void checkOpen() throws IllegalStateException {
+        if (closeRequest != null) {
+            throw new IllegalStateException("The consumer is closed");
+        }
+    }
+}
