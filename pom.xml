@@ -28,6 +28,8 @@
     <module>bundles/broker</module>
     <module>bundles/client</module>
     <module>bundles/jms</module>
+    <module>bundles/jms/javax</module>
+    <module>bundles/jms/jakarta</module>
     <module>bundles/raft</module>
     <module>bundles/controller</module>
     <module>bundles/drill</module>
@@ -43,6 +45,8 @@
     <module>tests/system/rocketmq-4.9.8</module>
     <module>tests/system/rocketmq-5.5.0</module>
     <module>tests/system</module>
+    <module>tests/jms</module>
+    <module>tests/jms/frameworks</module>
     <module>tests/console</module>
     <module>tests/benchmark</module>
   </modules>
@@ -85,6 +89,8 @@
     <felix.configadmin.version>1.9.26</felix.configadmin.version>
     <felix.fileinstall.version>3.7.4</felix.fileinstall.version>
     <picocli.version>4.7.7</picocli.version>
+    <javax.jms.version>2.0.1</javax.jms.version>
+    <jakarta.jms.version>3.1.0</jakarta.jms.version>
     <junit.version>5.14.1</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <rocketmq.version>5.5.0</rocketmq.version>

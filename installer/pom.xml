@@ -22,6 +22,7 @@
       bundles/30-waystation/  ours (groupId io.waystation)
       bundles/50-plugin-watch/ FileInstall
       plugins/                our plugins (waystation-replication-*)
+      clients/                the JMS providers (waystation-jms-*), which the node does not load
     A jar here must be an OSGi bundle; what a bundle of ours embeds does not belong here. Only direct dependencies are
     installed, so name each third-party bundle.
   -->
@@ -110,6 +111,30 @@
       <groupId>io.waystation</groupId>
       <artifactId>waystation-controller</artifactId>
       <version>${project.version}</version>
+    </dependency>
+
+    <!-- the JMS providers for applications -->
+    <dependency>
+      <groupId>io.waystation</groupId>
+      <artifactId>waystation-jms-javax</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
+      <artifactId>waystation-jms-jakarta</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
 
     <!-- the container -->

@@ -26,7 +26,7 @@
     <dependency>
       <groupId>javax.jms</groupId>
       <artifactId>javax.jms-api</artifactId>
-      <version>2.0.1</version>
+      <version>${javax.jms.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

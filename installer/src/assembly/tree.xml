@@ -94,6 +94,7 @@
       </includes>
       <excludes>
         <exclude>io.waystation:waystation-launcher</exclude>
+        <exclude>io.waystation:waystation-jms-*</exclude>
         <exclude>io.waystation:waystation-replication-*</exclude>
       </excludes>
     </dependencySet>
@@ -112,6 +113,15 @@
       <useTransitiveDependencies>false</useTransitiveDependencies>
       <includes>
         <include>org.apache.felix:org.apache.felix.fileinstall</include>
+      </includes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>clients</outputDirectory>
+      <fileMode>0644</fileMode>
+      <useProjectArtifact>false</useProjectArtifact>
+      <useTransitiveDependencies>false</useTransitiveDependencies>
+      <includes>
+        <include>io.waystation:waystation-jms-*</include>
       </includes>
     </dependencySet>
   </dependencySets>
