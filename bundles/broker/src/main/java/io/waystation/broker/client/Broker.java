@@ -140,7 +140,12 @@ public final class Broker implements AutoCloseable {
             forwarder =
                     new SendForwarder(
                             options, node.routes(), engine, clock, timers, node.threads().io());
-            jms = new JmsService(engine, environment, executor);
+            jms =
+                    new JmsService(
+                            engine,
+                            environment,
+                            executor,
+                            JmsHome.isInOtherGroup(options.group(), node.routes()));
             jmsHome =
                     new JmsHome(
                             options.group(),

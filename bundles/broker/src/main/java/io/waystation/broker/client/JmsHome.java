@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -53,6 +54,11 @@ final class JmsHome {
         this.routes = routes;
         this.hasState = hasState;
         this.executor = executor;
+    }
+
+    /** Returns a test of whether a group other than the given one has a topic. */
+    static Predicate<String> isInOtherGroup(GroupName self, RouteRegistry routes) {
+        return topic -> !routes.queues(topic).keySet().stream().allMatch(self::equals);
     }
 
     /** Starts publishing. Call on the executor, before the master's address is published. */

@@ -252,7 +252,7 @@ public final class GroupEngine {
 
     /** Returns the JMS service's access to the log. */
     public JmsLog jmsLog() {
-        return new JmsLog(store, pipeline, disk, this::post);
+        return new JmsLog(store, pipeline, disk, sends, this::post);
     }
 
     /** Consumption by POP. */

@@ -25,8 +25,18 @@ public final class JmsLog {
     private final BatchPipeline pipeline;
     private final DiskGuard disk;
     private final Posts posts;
+    private final SendWriter sends;
 
-    JmsLog(GroupStore store, BatchPipeline pipeline, DiskGuard disk, Posts posts) {
+    /** Messages for the first queue of a RocketMQ topic, which is created if it does not exist. */
+    public record Export(String topic, List<MessageDraft> messages) {}
+
+    JmsLog(
+            GroupStore store,
+            BatchPipeline pipeline,
+            DiskGuard disk,
+            SendWriter sends,
+            Posts posts) {
+        this.sends = sends;
         this.store = store;
         this.pipeline = pipeline;
         this.disk = disk;
@@ -75,15 +85,22 @@ public final class JmsLog {
     /**
      * Appends row changes, which take effect atomically.
      *
+     * @param export written in the same record
      * @param isValid checked last, because making room may fail the previous batch, on which the
      *     changes depend; if false, nothing is appended or completed
      */
     public void appendChanges(
-            StateChanges changes, BooleanSupplier isValid, Completion completion) {
+            StateChanges changes,
+            @Nullable Export export,
+            BooleanSupplier isValid,
+            Completion completion) {
         int length = JmsEntries.lengthMax(changes);
         BatchBuilder batch = pipeline.open(length);
         if (isValid.getAsBoolean()) {
             JmsEntries.write(batch, changes, length);
+            if (export != null) {
+                sends.deliverAll(batch, export.topic, export.messages);
+            }
             pipeline.complete(completion);
         }
     }

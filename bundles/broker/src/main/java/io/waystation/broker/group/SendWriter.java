@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /** Decides on sends and writes their messages. For the executor. */
@@ -119,6 +120,21 @@ final class SendWriter {
         QueueCursor cursor = overlay.cursor(topic, queueId, pipeline.batchNumber());
         draft.place(queueId, cursor.take(), batch.nextPosition());
         encoder.put(batch, draft, topic);
+    }
+
+    /**
+     * Writes messages to a topic's first queue, creating it in this group only if it is missing.
+     */
+    void deliverAll(BatchBuilder batch, String name, List<MessageDraft> drafts) {
+        if (overlay.open(name) == null) {
+            int permissions = TopicSettings.READ | TopicSettings.WRITE;
+            topics.write(
+                    batch,
+                    new TopicSettings(name, overlay.newTopicNumber(), 1, 1, permissions, 0, false),
+                    false);
+        }
+        OpenTopic topic = Objects.requireNonNull(overlay.open(name));
+        drafts.forEach(draft -> deliver(batch, topic, 0, draft));
     }
 
     private void putPending(BatchBuilder batch, OpenTopic topic, int queueId, MessageDraft draft) {

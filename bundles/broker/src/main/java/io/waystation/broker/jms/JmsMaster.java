@@ -2,6 +2,7 @@ package io.waystation.broker.jms;
 
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.jms.bridge.Bridges;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueueSweeper;
 import io.waystation.broker.jms.session.ClientRequests;
@@ -16,11 +17,14 @@ import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The JMS state of a master, from loading until a write fails or mastership ends. Confined to the
@@ -38,6 +42,8 @@ final class JmsMaster {
     private final NodeClock clock;
     private final ClientRequests clients;
     private final QueueSweeper sweeper;
+    private final Bridges bridges;
+    private final AdminRequests admin;
     private final Runnable wakeUp;
     private final Set<Call> unanswered = new LinkedHashSet<>();
     private long lastTimeoutCheckNs;
@@ -46,7 +52,12 @@ final class JmsMaster {
     private boolean isMaintenanceDue = true;
     private boolean isMaintenanceUncommitted;
 
-    JmsMaster(GroupEngine engine, NodeEnvironment environment, Rows rows, Runnable wakeUp) {
+    JmsMaster(
+            GroupEngine engine,
+            NodeEnvironment environment,
+            Rows rows,
+            Predicate<String> isInOtherGroup,
+            Runnable wakeUp) {
         this.rows = rows;
         this.clock = environment.clock();
         this.wakeUp = wakeUp;
@@ -63,6 +74,8 @@ final class JmsMaster {
                 environment.features().clusterId().map(Object::toString).orElse(setup.cluster());
         clients = new ClientRequests(store, cluster + "/" + setup.group(), wakeUp);
         sweeper = new QueueSweeper(rows, payloads, store.catalog(), store.queues());
+        bridges = new Bridges(store, engine, clients::publishImported, isInOtherGroup);
+        admin = new AdminRequests(store, clients.branches(), bridges);
         checkTimeouts();
     }
 
@@ -74,8 +87,14 @@ final class JmsMaster {
     /** Executes a request. Its response, even an error, waits for all that was decided before. */
     void execute(Call call) {
         unanswered.add(call);
+        JmsOperation operation = call.request.operation();
+        Consumer<JmsFields> response = fields -> respond(call, () -> call.succeed(fields));
         try {
-            clients.execute(call.request, fields -> respond(call, () -> call.succeed(fields)));
+            if (operation == JmsOperation.MANAGE) {
+                response.accept(admin.execute(call.request.caller(), call.request.fields()));
+            } else {
+                clients.execute(call.request, response);
+            }
         } catch (WireException e) {
             respond(call, () -> call.fail(e));
         } catch (RuntimeException e) {
@@ -87,8 +106,11 @@ final class JmsMaster {
             }
             throw e;
         }
-        JmsOperation operation = call.request.operation();
-        if (operation == JmsOperation.BROWSE || operation == JmsOperation.READ_CHUNK) {
+
+        if (operation == JmsOperation.BROWSE
+                || operation == JmsOperation.READ_CHUNK
+                || operation == JmsOperation.MANAGE
+                || operation == JmsOperation.XA_RECOVER) {
             waitingReads++;
             rows.afterCommit(
                     () -> {
@@ -117,7 +139,7 @@ final class JmsMaster {
     long firstNeeded(long wantedPosition) {
         long needed = payloads.firstNeeded();
         relocateBefore = needed < wantedPosition ? wantedPosition : 0;
-        return needed;
+        return Math.min(needed, bridges.firstNeeded());
     }
 
     void close(String reason) {
@@ -146,7 +168,9 @@ final class JmsMaster {
         if (relocateBefore > 0 && !payloads.relocateBefore(relocateBefore)) {
             relocateBefore = 0;
         }
-        boolean hasMore = sweeper.sweep(clock.wallMs()) || relocateBefore > 0;
+        boolean hasMoreToSweep = sweeper.sweep(clock.wallMs());
+        rows.checkpoint();
+        boolean hasMore = bridges.pump() || hasMoreToSweep || relocateBefore > 0;
         rows.afterCommit(
                 () -> {
                     isMaintenanceUncommitted = false;

@@ -25,6 +25,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /**
  * Runs JMS on one group. Requests that arrive together are executed in one <em>turn</em> on the
@@ -42,6 +43,7 @@ public final class JmsService {
     private final JmsLog log;
     private final NodeEnvironment environment;
     private final SerialExecutor executor;
+    private final Predicate<String> isInOtherGroup;
     private final Queue<Call> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isTurnQueued = new AtomicBoolean();
     private volatile boolean isTurnWanted;
@@ -59,8 +61,14 @@ public final class JmsService {
      * Creates the service before the engine can become master.
      *
      * @param executor the engine's
+     * @param isInOtherGroup whether another broker group has a RocketMQ topic
      */
-    public JmsService(GroupEngine engine, NodeEnvironment environment, SerialExecutor executor) {
+    public JmsService(
+            GroupEngine engine,
+            NodeEnvironment environment,
+            SerialExecutor executor,
+            Predicate<String> isInOtherGroup) {
+        this.isInOtherGroup = isInOtherGroup;
         this.engine = engine;
         this.log = engine.jmsLog();
         this.environment = environment;
@@ -197,7 +205,8 @@ public final class JmsService {
         isLogSettled = false;
         hasState = true;
         Rows rows = new Rows(log, refusal -> unload(refusal.text()));
-        JmsMaster loaded = new JmsMaster(engine, environment, rows, this::requestTurn);
+        JmsMaster loaded =
+                new JmsMaster(engine, environment, rows, isInOtherGroup, this::requestTurn);
         if (rows.isOpen()) {
             master = loaded;
             serve(loaded);

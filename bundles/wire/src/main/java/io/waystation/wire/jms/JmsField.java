@@ -39,13 +39,9 @@ public final class JmsField<T> {
     /** {@code JMSDeliveryTime}. Set it only for a delay, so that clock skew delays nothing else. */
     public static final JmsField<Long> DELIVERY_TIME = define(7, "DELIVERY_TIME", FieldType.LONG);
 
-    /** {@code JMSCorrelationID} as text. */
+    /** {@code JMSCorrelationID}; bytes are stored as Latin-1 text. */
     public static final JmsField<String> CORRELATION_ID =
             define(8, "CORRELATION_ID", FieldType.TEXT);
-
-    /** {@code JMSCorrelationID} as bytes. */
-    public static final JmsField<byte[]> CORRELATION_BYTES =
-            define(9, "CORRELATION_BYTES", FieldType.BYTES);
 
     /** {@code JMSReplyTo}. */
     public static final JmsField<JmsAddress> REPLY_TO = define(10, "REPLY_TO", FieldType.ADDRESS);
@@ -159,6 +155,9 @@ public final class JmsField<T> {
 
     /** The timeout of an unprepared XA branch; absent or 0 for five minutes. */
     public static final JmsField<Long> TIMEOUT_MS = define(60, "TIMEOUT_MS", FieldType.LONG);
+
+    /** The opaque progress of a management command. */
+    public static final JmsField<long[]> CONTINUATION = define(61, "CONTINUATION", FieldType.LONGS);
 
     final int tag;
     final FieldType<T> type;

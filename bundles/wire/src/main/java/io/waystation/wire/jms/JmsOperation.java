@@ -46,8 +46,9 @@ public enum JmsOperation {
     SEND(21006, true),
 
     /**
-     * Appends a chunk to an upload: {@code UPLOAD, BODY}. Without {@code BODY} it discards the
-     * upload, which the client should do when the message could not be sent.
+     * Appends a chunk, of at least 64 KiB unless it is the last, to an upload: {@code UPLOAD,
+     * BODY}. Without {@code BODY} it discards the upload, which the client should do when the
+     * message could not be sent.
      */
     WRITE_CHUNK(21007, true),
 
@@ -146,7 +147,10 @@ public enum JmsOperation {
     XA_FORGET(21024, true),
 
     /** Returns {@code ITEMS} with the {@code XID} of prepared and heuristically ended branches. */
-    XA_RECOVER(21025, false);
+    XA_RECOVER(21025, false),
+
+    /** Runs the {@link JmsCommand} in {@code NAME}. For administrators; needs no connection. */
+    MANAGE(21026, false);
 
     private static final JmsOperation[] ALL = values();
 

@@ -19,7 +19,7 @@
  * and are executed in order. Responses and deliveries are sent in the order in which they were
  * decided, and only when everything decided before them is committed. Two kinds of response may be
  * out of order: rejections of malformed or unauthorized requests, and responses that wait for a
- * scan ({@code FLOW} and management requests).
+ * scan ({@code FLOW} ).
  *
  * <h2>Failover</h2>
  *
@@ -60,8 +60,8 @@
  *
  * <h2>Rollback and recover</h2>
  *
- * To redeliver in the original order, the client sends {@code RECALL} for each of the session's
- * consumers, then {@code ROLLBACK} with the deliveries that the application has seen, then {@code
+ * To redeliver in the original order, the client sends {@code ROLLBACK} with the deliveries that
+ * the application has seen, then {@code RECALL} for each of the session's consumers, then {@code
  * FLOW}.
  */
 @org.osgi.annotation.bundle.Export

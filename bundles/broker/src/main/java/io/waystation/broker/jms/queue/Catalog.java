@@ -104,10 +104,7 @@ public final class Catalog {
 
     /** Deletes a destination that has no consumers, with its subscriptions and messages. */
     public void delete(Destination destination) {
-        if (destination.consumers() > 0) {
-            throw JmsError.ILLEGAL_STATE.exception(
-                    "The " + destination.address() + " has consumers; close them first");
-        }
+        destination.requireIdle();
         List.copyOf(destination.subscriptions).forEach(this::unsubscribe);
         rows.delete(Table.DESTINATION.key(destination.id()));
         destinations.remove(destination.id());

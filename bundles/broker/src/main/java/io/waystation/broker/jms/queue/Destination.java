@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** A queue, which has exactly one subscription, or a topic, which has any number. */
+/** A queue, whose consumers share one subscription, or a topic, which has any number. */
 public final class Destination {
     /** The owner of a destination or subscription that belongs to no connection. */
     public static final long NO_OWNER = 0;
@@ -67,7 +67,11 @@ public final class Destination {
         return subscriptions.getFirst();
     }
 
-    public int consumers() {
-        return subscriptions.stream().mapToInt(Subscription::consumers).sum();
+    /** Checks that the destination has no consumers. */
+    public void requireIdle() {
+        if (subscriptions.stream().anyMatch(subscription -> subscription.consumers > 0)) {
+            throw JmsError.ILLEGAL_STATE.exception(
+                    "The " + address + " has consumers; close them first");
+        }
     }
 }

@@ -13,6 +13,7 @@ public enum Limit {
     CONNECTION_CONSUMERS(20_000, "consumers per connection"),
     TEMPORARY_DESTINATIONS(10_000, "temporary destinations per connection"),
     SELECTOR_CHARS(2_000_000, "characters in all selectors"),
+    BRIDGES(1_000, "destinations linked to RocketMQ topics"),
     UPLOADS(256, "unfinished large messages per connection"),
     BRANCHES(JmsProtocol.LIST_SIZE_MAX, "unfinished XA branches"),
     TRANSACTION_SIZE(JmsProtocol.TRANSACTION_SIZE_MAX, "messages per transaction or request"),

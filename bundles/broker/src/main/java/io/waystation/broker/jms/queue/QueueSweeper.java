@@ -75,7 +75,7 @@ public final class QueueSweeper {
                         Table.SCHEDULED.key(subscription.id()),
                         nowMs,
                         row -> {
-                            queues.takeScheduled(subscription, row);
+                            queues.takeScheduled(subscription, row.key());
                             queues.makeAvailable(subscription, QueuedMessage.read(row));
                             budget.spend(0);
                         });

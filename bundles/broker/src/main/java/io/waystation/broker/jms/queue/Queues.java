@@ -1,7 +1,6 @@
 package io.waystation.broker.jms.queue;
 
 import io.waystation.broker.jms.store.Payloads;
-import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
@@ -96,16 +95,22 @@ public final class Queues {
         boolean isExhausted =
                 settings.deliveriesMax() != 0 && failed.failures() >= settings.deliveriesMax();
         if (isExhausted && mayDeadLetter && !destination.address().equals(Catalog.DEAD_LETTERS)) {
-            subscription.counters.deadLettered++;
-            move(
-                    subscription,
-                    message,
-                    catalog.ensure(Catalog.DEAD_LETTERS, Destination.NO_OWNER).queue());
+            deadLetter(subscription, message);
         } else if (settings.redeliveryDelayMs() > 0) {
             schedule(subscription, failed, clock.wallMs() + settings.redeliveryDelayMs());
         } else {
             makeAvailable(subscription, failed);
         }
+    }
+
+    /** Moves a taken message to the dead-letter queue, regardless of its quota. */
+    public void deadLetter(Subscription subscription, QueuedMessage message) {
+        subscription.counters.deadLettered++;
+        move(
+                subscription,
+                message,
+                catalog.ensure(Catalog.DEAD_LETTERS, Destination.NO_OWNER).queue(),
+                0);
     }
 
     /** Notes that a subscription may have something to deliver. */
@@ -125,14 +130,14 @@ public final class Queues {
     }
 
     /** Moves a taken message to the end of another subscription. */
-    void move(Subscription source, QueuedMessage message, Subscription target) {
+    void move(Subscription source, QueuedMessage message, Subscription target, long dueMs) {
         uncount(source, message);
-        enqueue(target, message.moved(source.id()), 0);
+        enqueue(target, message.moved(source.id()), dueMs);
     }
 
     /** Takes the message in a {@link Table#SCHEDULED} row. */
-    void takeScheduled(Subscription subscription, Row row) {
-        rows.delete(row.key());
+    void takeScheduled(Subscription subscription, byte[] key) {
+        rows.delete(key);
         subscription.counters.scheduled--;
         saveCounters(subscription);
     }

@@ -12,6 +12,9 @@ import io.waystation.wire.jms.JmsFields;
  */
 public record SubscriptionSpec(
         Key key, boolean isShared, boolean isNoLocal, Selector selector, long owner) {
+    /** The client id of the RocketMQ bridge. No client can claim it. */
+    public static final String BRIDGE_CLIENT_ID = "\0bridge";
+
     static final SubscriptionSpec QUEUE =
             new SubscriptionSpec(
                     new Key(true, "", ""), true, false, Selector.ALL, Destination.NO_OWNER);
@@ -23,6 +26,22 @@ public record SubscriptionSpec(
      * @param name empty for a queue's subscription and for an unshared non-durable one
      */
     public record Key(boolean isDurable, String clientId, String name) {}
+
+    /**
+     * Returns the subscription that collects, for a RocketMQ topic, all that did not come from it.
+     */
+    public static SubscriptionSpec bridge(String topic) {
+        return new SubscriptionSpec(
+                new Key(true, BRIDGE_CLIENT_ID, topic),
+                false,
+                true,
+                Selector.ALL,
+                Destination.NO_OWNER);
+    }
+
+    public boolean isBridge() {
+        return key.clientId.equals(BRIDGE_CLIENT_ID);
+    }
 
     static SubscriptionSpec read(Row row) {
         return new SubscriptionSpec(

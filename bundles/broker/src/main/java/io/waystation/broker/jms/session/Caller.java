@@ -29,6 +29,12 @@ public record Caller(@Nullable ClientRights rights) {
         }
     }
 
+    public void requireAdministrator() {
+        if (rights != null && !rights.isAdministrator()) {
+            throw JmsError.SECURITY.exception("Client user " + user() + " is not an administrator");
+        }
+    }
+
     String user() {
         return rights == null ? "" : rights.accessKey();
     }

@@ -29,6 +29,7 @@ public final class ClientRequests {
     private final Dispatcher dispatcher;
     private final Consumers consumers;
     private final Uploads uploads;
+    private final Publisher publisher;
     private final Transactions transactions;
     private final XaBranches branches;
     private final RequestOutcomes outcomes;
@@ -48,7 +49,8 @@ public final class ClientRequests {
         dispatcher = new Dispatcher(store, deliveries, wakeUp);
         consumers = new Consumers(store, deliveries, dispatcher);
         uploads = new Uploads(store);
-        transactions = new Transactions(store.rows(), new Publisher(store, uploads), deliveries);
+        publisher = new Publisher(store, uploads);
+        transactions = new Transactions(store.rows(), publisher, deliveries);
         branches = new XaBranches(store.rows(), transactions, store.clock());
         outcomes = new RequestOutcomes(store.rows());
         connections = new Connections(store.rows(), store.clock(), outcomes, this::release);
@@ -61,6 +63,11 @@ public final class ClientRequests {
 
     public XaBranches branches() {
         return branches;
+    }
+
+    /** Publishes a message from a RocketMQ client; returns false if its destination is full. */
+    public boolean publishImported(JmsFields envelope) {
+        return publisher.publishImported(envelope);
     }
 
     /** Applies the timeouts of connections and XA branches. */

@@ -1,8 +1,10 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.queue.SubscriptionSpec;
 import io.waystation.spi.access.Permission;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
@@ -11,6 +13,7 @@ import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsProtocol;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -51,7 +54,9 @@ final class Publisher {
         for (byte[] encoded : messages) {
             JmsFields envelope = decode(encoded);
             int bytes = encoded.length + uploadedBytes(sender, envelope, usedUploads);
-            Plan plan = new Plan(envelope, bytes, targets(sender, caller, envelope));
+            caller.require(Permission.PUB, envelope.get(JmsField.DESTINATION));
+            Plan plan =
+                    new Plan(envelope, bytes, targets(envelope, sender.number, sender.clientId));
             weight += Math.max(1, plan.targets.size());
             checkWeight.accept(weight);
             store.payloads().requireRoom(encoded.length);
@@ -60,9 +65,40 @@ final class Publisher {
         checkQuotas(plans);
         List<RoutedMessage> routed = new ArrayList<>(plans.size());
         for (int i = 0; i < plans.size(); i++) {
-            routed.add(write(sender, plans.get(i), messages.get(i)));
+            Long upload = plans.get(i).envelope.find(JmsField.UPLOAD);
+            List<Long> chunks = upload == null ? List.of() : uploads.take(sender, upload);
+            routed.add(write(plans.get(i), messages.get(i), chunks));
         }
         return routed;
+    }
+
+    /**
+     * Publishes a message from the bridge, chunking its body; returns false if there is no room.
+     */
+    boolean publishImported(JmsFields envelope) {
+        byte[] body = envelope.get(JmsField.BODY);
+        int chunkedBytes = body.length > JmsProtocol.CHUNK_BYTES_MAX ? body.length : 0;
+        if (chunkedBytes > 0) {
+            envelope.with(JmsField.BODY, null)
+                    .with(JmsField.UPLOAD, 0L)
+                    .with(JmsField.BODY_LENGTH, chunkedBytes);
+        }
+        byte[] encoded = envelope.encode();
+        Plan plan =
+                new Plan(
+                        envelope,
+                        encoded.length + chunkedBytes,
+                        targets(envelope, Destination.NO_OWNER, SubscriptionSpec.BRIDGE_CLIENT_ID));
+        if (!plan.targets.stream().allMatch(target -> target.hasRoomFor(1, plan.bytes))) {
+            return false;
+        }
+        List<Long> chunks = new ArrayList<>();
+        for (int from = 0; from < chunkedBytes; from += JmsProtocol.CHUNK_BYTES_MAX) {
+            int to = Math.min(chunkedBytes, from + JmsProtocol.CHUNK_BYTES_MAX);
+            chunks.add(store.payloads().add(Arrays.copyOfRange(body, from, to), 1, List.of()));
+        }
+        complete(write(plan, encoded, chunks), true);
+        return true;
     }
 
     /** Reserves the quota of a routed message. */
@@ -127,12 +163,12 @@ final class Publisher {
         return upload.bytes;
     }
 
-    private List<Subscription> targets(ClientConnection sender, Caller caller, JmsFields envelope) {
+    private List<Subscription> targets(JmsFields envelope, long connection, String clientId) {
         JmsAddress address = envelope.get(JmsField.DESTINATION);
-        caller.require(Permission.PUB, address);
+
         List<Subscription> targets = new ArrayList<>(1);
         for (Subscription subscription : store.catalog().use(address).subscriptions()) {
-            if (subscription.spec().accepts(envelope, sender.number, sender.clientId)) {
+            if (subscription.spec().accepts(envelope, connection, clientId)) {
                 targets.add(subscription);
             }
         }
@@ -156,10 +192,9 @@ final class Publisher {
         }
     }
 
-    private RoutedMessage write(ClientConnection sender, Plan plan, byte[] encoded) {
+    private RoutedMessage write(Plan plan, byte[] encoded, List<Long> chunks) {
         JmsFields envelope = plan.envelope;
-        Long upload = envelope.find(JmsField.UPLOAD);
-        List<Long> chunks = upload == null ? List.of() : uploads.take(sender, upload);
+
         long payload = 0;
         if (plan.targets.isEmpty()) {
             chunks.forEach(store.payloads()::release);

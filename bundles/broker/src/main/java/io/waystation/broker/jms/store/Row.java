@@ -1,5 +1,9 @@
 package io.waystation.broker.jms.store;
 
+import io.waystation.spi.store.StateTable;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -13,6 +17,12 @@ public final class Row {
     Row(byte[] key, byte[] value) {
         this.key = key;
         this.value = value;
+    }
+
+    /** Returns a committed row, or null. */
+    public static @Nullable Row find(StateTable committed, byte[] key) {
+        byte[] value = committed.get(key);
+        return value == null ? null : new Row(key, value);
     }
 
     public byte[] key() {

@@ -139,7 +139,14 @@ public final class Rows {
 
     /** Appends the accumulated changes to the log. */
     public void flush() {
-        if (!isOpen || (unflushed.isEmpty() && commitActions.isEmpty())) {
+        if (!unflushed.isEmpty() || !commitActions.isEmpty()) {
+            flush(null);
+        }
+    }
+
+    /** Appends the accumulated changes atomically with messages for a RocketMQ topic. */
+    public void flush(JmsLog.@Nullable Export export) {
+        if (!isOpen) {
             return;
         }
         List<Change> changes = List.copyOf(unflushed.values());
@@ -154,10 +161,10 @@ public final class Rows {
                             changes.forEach(change -> uncommitted.remove(change.key, change));
                             actions.forEach(Runnable::run);
                         });
-        if (changes.isEmpty()) {
+        if (changes.isEmpty() && export == null) {
             log.awaitCommit(completion);
         } else {
-            log.appendChanges(toStateChanges(changes), this::isOpen, completion);
+            log.appendChanges(toStateChanges(changes), export, this::isOpen, completion);
         }
     }
 

@@ -53,6 +53,8 @@ public enum Table {
     STAGED('z'),
     /** Connection, upload number, index: the chunk's payload, its length. */
     UPLOAD('p'),
+    /** A bridge's subscription, queue of its RocketMQ topic: the next offset to import. */
+    IMPORT_OFFSET('r'),
     /** Log position: payload id, length, reference count, ids of its chunks. Holds retention. */
     PAYLOAD('b'),
     /** No parts: the approximate log bytes of all payloads. */

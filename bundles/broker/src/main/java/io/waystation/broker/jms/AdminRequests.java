@@ -1,0 +1,239 @@
+package io.waystation.broker.jms;
+
+import io.waystation.broker.jms.bridge.Bridges;
+import io.waystation.broker.jms.queue.Browser;
+import io.waystation.broker.jms.queue.BulkTransfer;
+import io.waystation.broker.jms.queue.Catalog;
+import io.waystation.broker.jms.queue.Destination;
+import io.waystation.broker.jms.queue.DestinationSettings;
+import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.queue.SubscriptionSpec;
+import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.session.XaBranch;
+import io.waystation.broker.jms.session.XaBranches;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsCommand;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/** Executes {@linkplain JmsCommand management commands}. Confined to the group's executor. */
+final class AdminRequests {
+    private static final int PAGE_SIZE = 250;
+    private static final long REDELIVERY_DELAY_MS_MAX = TimeUnit.DAYS.toMillis(1);
+
+    private final QueueStore store;
+    private final Catalog catalog;
+    private final XaBranches branches;
+    private final Bridges bridges;
+
+    AdminRequests(QueueStore store, XaBranches branches, Bridges bridges) {
+        this.store = store;
+        this.catalog = store.catalog();
+        this.branches = branches;
+        this.bridges = bridges;
+    }
+
+    JmsFields execute(Caller caller, JmsFields request) {
+        caller.requireAdministrator();
+        long cursor = request.get(JmsField.CURSOR, 0L);
+        return switch (command(request.get(JmsField.NAME))) {
+            case LIST_DESTINATIONS ->
+                    page(
+                            request.has(JmsField.DESTINATION)
+                                    ? Stream.of(destination(request))
+                                    : catalog.destinationsFrom(cursor).stream(),
+                            Destination::id,
+                            this::describeDestination);
+            case PUT_DESTINATION -> done(() -> put(request));
+            case DELETE_DESTINATION -> done(() -> delete(destination(request)));
+            case LIST_SUBSCRIPTIONS ->
+                    page(
+                            catalog.subscriptionsFrom(cursor).stream()
+                                    .filter(AdminRequests::isListed),
+                            Subscription::id,
+                            AdminRequests::describeSubscription);
+            case DELETE_SUBSCRIPTION ->
+                    done(() -> unsubscribe(number(request, "id", 0, Long.MAX_VALUE)));
+            case BROWSE -> new Browser(store).page(destination(request).queue(), request);
+            case PURGE -> new BulkTransfer(store, request).purge();
+            case MOVE ->
+                    new BulkTransfer(store, request)
+                            .moveTo(
+                                    catalog.get(JmsAddress.queue(text(request, "target", "")))
+                                            .queue());
+            case RETRY -> new BulkTransfer(store, request).retry();
+            case LIST_TRANSACTIONS ->
+                    new JmsFields()
+                            .with(
+                                    JmsField.ITEMS,
+                                    branches.inDoubt().stream()
+                                            .map(AdminRequests::describeBranch)
+                                            .toList());
+            case COMMIT_TRANSACTION -> done(() -> branches.completeHeuristically(request, true));
+            case ROLLBACK_TRANSACTION -> done(() -> branches.completeHeuristically(request, false));
+            case FORGET_TRANSACTION -> done(() -> branches.forget(caller, request));
+        };
+    }
+
+    private Destination destination(JmsFields request) {
+        return catalog.get(request.get(JmsField.DESTINATION));
+    }
+
+    private void put(JmsFields request) {
+        JmsAddress address = request.get(JmsField.DESTINATION);
+        if (address.isTemporary()) {
+            throw JmsError.INVALID_REQUEST.exception(
+                    "A temporary destination cannot be configured");
+        }
+        Destination existing = catalog.find(address);
+        DestinationSettings current =
+                existing == null ? DestinationSettings.DEFAULT : existing.settings();
+        DestinationSettings settings =
+                new DestinationSettings(
+                        number(request, "messagesMax", current.messagesMax(), Long.MAX_VALUE),
+                        number(request, "bytesMax", current.bytesMax(), Long.MAX_VALUE),
+                        number(
+                                request,
+                                "deliveriesMax",
+                                current.deliveriesMax(),
+                                Integer.MAX_VALUE),
+                        number(
+                                request,
+                                "redeliveryDelayMs",
+                                current.redeliveryDelayMs(),
+                                REDELIVERY_DELAY_MS_MAX));
+        String topic = text(request, "rocketmqTopic", bridges.topicOf(existing));
+        bridges.checkLink(address, topic);
+        Destination destination = catalog.ensure(address, Destination.NO_OWNER);
+        catalog.configure(destination, settings);
+        bridges.link(destination, topic);
+    }
+
+    private void delete(Destination destination) {
+        destination.requireIdle();
+        bridges.link(destination, "");
+        catalog.delete(destination);
+    }
+
+    private void unsubscribe(long id) {
+        Subscription subscription = catalog.subscription(id);
+        if (subscription == null || !isListed(subscription)) {
+            throw JmsError.INVALID_DESTINATION.exception("Subscription " + id + " does not exist");
+        }
+        catalog.unsubscribe(subscription);
+    }
+
+    private static boolean isListed(Subscription subscription) {
+        return !subscription.destination().address().isQueue() && !subscription.spec().isBridge();
+    }
+
+    private JmsFields describeDestination(Destination destination) {
+        List<Subscription> subscriptions =
+                destination.subscriptions().stream()
+                        .filter(each -> !each.spec().isBridge())
+                        .toList();
+        Map<String, @Nullable Object> attributes = totals(subscriptions);
+        DestinationSettings settings = destination.settings();
+        attributes.put("messagesMax", settings.messagesMax());
+        attributes.put("bytesMax", settings.bytesMax());
+        attributes.put("deliveriesMax", settings.deliveriesMax());
+        attributes.put("redeliveryDelayMs", settings.redeliveryDelayMs());
+        attributes.put("rocketmqTopic", bridges.topicOf(destination));
+        return new JmsFields()
+                .with(JmsField.DESTINATION, destination.address())
+                .with(JmsField.PROPERTIES, attributes);
+    }
+
+    private static JmsFields describeSubscription(Subscription subscription) {
+        Map<String, @Nullable Object> attributes = totals(List.of(subscription));
+        attributes.put("id", subscription.id());
+        SubscriptionSpec spec = subscription.spec();
+        return new JmsFields()
+                .with(JmsField.DESTINATION, subscription.destination().address())
+                .with(JmsField.CLIENT_ID, spec.key().clientId())
+                .with(JmsField.NAME, spec.key().name())
+                .with(JmsField.DURABLE, spec.key().isDurable())
+                .with(JmsField.SHARED, spec.isShared())
+                .with(JmsField.SELECTOR, spec.selector().text())
+                .with(JmsField.PROPERTIES, attributes);
+    }
+
+    private static JmsFields describeBranch(XaBranch branch) {
+        Map<String, @Nullable Object> attributes = new LinkedHashMap<>();
+        attributes.put("xid", branch.xid());
+        attributes.put("state", branch.state().name());
+        attributes.put("startedAtMs", branch.startedAtMs());
+        attributes.put("sends", branch.sends());
+        attributes.put("acknowledgements", branch.acknowledgements());
+        return new JmsFields().with(JmsField.PROPERTIES, attributes);
+    }
+
+    private static Map<String, @Nullable Object> totals(List<Subscription> subscriptions) {
+        Map<String, @Nullable Object> totals = new LinkedHashMap<>();
+        BiConsumer<String, ToLongFunction<Subscription>> sum =
+                (name, value) -> totals.put(name, subscriptions.stream().mapToLong(value).sum());
+        sum.accept("depth", each -> each.counters().depth());
+        sum.accept("bytes", each -> each.counters().bytes());
+        sum.accept("scheduled", each -> each.counters().scheduled());
+        sum.accept("enqueued", each -> each.counters().enqueued());
+        sum.accept("expired", each -> each.counters().expired());
+        sum.accept("deadLettered", each -> each.counters().deadLettered());
+        sum.accept("delivering", Subscription::delivering);
+        sum.accept("consumers", Subscription::consumers);
+        return totals;
+    }
+
+    private static <T> JmsFields page(
+            Stream<T> remaining, ToLongFunction<T> id, Function<T, JmsFields> describe) {
+        List<T> page = remaining.limit(PAGE_SIZE).toList();
+        JmsFields response =
+                new JmsFields().with(JmsField.ITEMS, page.stream().map(describe).toList());
+        return page.size() < PAGE_SIZE
+                ? response
+                : response.with(JmsField.CURSOR, id.applyAsLong(page.getLast()) + 1);
+    }
+
+    private static JmsFields done(Runnable change) {
+        change.run();
+        return new JmsFields();
+    }
+
+    private static JmsCommand command(String name) {
+        try {
+            return JmsCommand.valueOf(name);
+        } catch (IllegalArgumentException e) {
+            throw JmsError.UNSUPPORTED.exception(
+                    "The broker does not know this management command");
+        }
+    }
+
+    private static long number(JmsFields request, String name, long ifAbsent, long max) {
+        if (argument(request, name, ifAbsent) instanceof Long value && value >= 0 && value <= max) {
+            return value;
+        }
+        throw JmsError.INVALID_REQUEST.exception(name + " must be a whole number from 0 to " + max);
+    }
+
+    private static String text(JmsFields request, String name, String ifAbsent) {
+        return argument(request, name, ifAbsent).toString();
+    }
+
+    private static Object argument(JmsFields request, String name, Object ifAbsent) {
+        var arguments = request.find(JmsField.PROPERTIES);
+        Object value = arguments == null ? null : arguments.get(name);
+        return value == null ? ifAbsent : value;
+    }
+}

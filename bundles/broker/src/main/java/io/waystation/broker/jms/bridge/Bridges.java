@@ -1,0 +1,145 @@
+package io.waystation.broker.jms.bridge;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.JmsLog;
+import io.waystation.broker.group.Names;
+import io.waystation.broker.jms.queue.Destination;
+import io.waystation.broker.jms.queue.Limit;
+import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.queue.SubscriptionSpec;
+import io.waystation.broker.jms.queue.WorkBudget;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsProtocol;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** All links between destinations and RocketMQ topics. */
+public final class Bridges {
+    private static final String ALARM = "JMS_BRIDGE_BROKEN";
+    private static final long ALARM_MS = 5_000;
+
+    private final QueueStore store;
+    private final GroupEngine engine;
+    private final JmsLog log;
+    private final Predicate<JmsFields> publish;
+    private final Predicate<String> isInOtherGroup;
+    private final LinkedHashMap<Destination, Bridge> bridges = new LinkedHashMap<>();
+
+    /**
+     * Loads the links.
+     *
+     * @param publish stores an imported message; returns false while its destination is full
+     * @param isInOtherGroup whether another broker group has a topic
+     */
+    public Bridges(
+            QueueStore store,
+            GroupEngine engine,
+            Predicate<JmsFields> publish,
+            Predicate<String> isInOtherGroup) {
+        this.store = store;
+        this.engine = engine;
+        this.log = engine.jmsLog();
+        this.publish = publish;
+        this.isInOtherGroup = isInOtherGroup;
+        for (Subscription subscription : store.catalog().subscriptionsFrom(0)) {
+            if (subscription.spec().isBridge()) {
+                bridges.put(
+                        subscription.destination(), new Bridge(store, engine.view(), subscription));
+            }
+        }
+    }
+
+    /** Returns the name of a destination's topic; empty if it has none. */
+    public String topicOf(@Nullable Destination destination) {
+        Bridge bridge = bridges.get(destination);
+        return bridge == null ? "" : bridge.topicName();
+    }
+
+    /** Checks that a destination, which need not exist yet, may be linked to a topic. */
+    public void checkLink(JmsAddress address, String topic) {
+        if (topic.isEmpty() || topic.equals(topicOf(store.catalog().find(address)))) {
+            return;
+        }
+        Limit.BRIDGES.check(bridges.size() + 1L);
+        if (!Names.isLegalTopic(topic)
+                || Names.systemTopics().contains(topic)
+                || topic.startsWith("%")
+                || topic.equals(JmsProtocol.HOME_TOPIC)) {
+            throw JmsError.INVALID_REQUEST.exception(
+                    "rocketmqTopic must name a user topic: 1 to 127 letters, digits, '_', '-' or"
+                            + " '|'");
+        }
+        if (store.catalog().subscription(SubscriptionSpec.bridge(topic).key()) != null) {
+            throw JmsError.ILLEGAL_STATE.exception(
+                    "Topic " + topic + " is linked to another destination");
+        }
+        if (isInOtherGroup.test(topic)) {
+            throw JmsError.ILLEGAL_STATE.exception(misplaced(topic));
+        }
+    }
+
+    /** Links a destination to a topic, which is created if necessary; an empty name unlinks it. */
+    public void link(Destination destination, String topic) {
+        if (!topic.equals(topicOf(destination))) {
+            Bridge previous = bridges.remove(destination);
+            if (previous != null) {
+                previous.delete();
+            }
+            if (!topic.isEmpty()) {
+                Bridge bridge =
+                        new Bridge(
+                                store,
+                                engine.view(),
+                                store.catalog()
+                                        .subscribe(destination, SubscriptionSpec.bridge(topic)));
+                bridge.skipExisting();
+                bridges.put(destination, bridge);
+            }
+        }
+        if (!topic.isEmpty()) {
+            store.rows().flush(new JmsLog.Export(topic, List.of()));
+        }
+    }
+
+    /** Moves a slice of messages in both directions and returns whether there were any. */
+    public boolean pump() {
+        WorkBudget budget = new WorkBudget();
+        boolean hasProgressed = false;
+        for (int left = bridges.size(); left > 0 && !budget.isSpent(); left--) {
+            Bridge bridge = bridges.firstEntry().getValue();
+            bridges.putLast(bridge.subscription.destination(), bridge);
+            String topic = bridge.topicName();
+            if (isInOtherGroup.test(topic)) {
+                engine.alarms()
+                        .ofMaster()
+                        .raise(new ReplicaAlarm(ALARM, topic, 0, misplaced(topic)), ALARM_MS);
+            }
+            if (!log.isDiskFullFor(0)) {
+                hasProgressed |= bridge.exportSlice(budget);
+                hasProgressed |= bridge.importSlice(publish, budget);
+            }
+        }
+        return hasProgressed;
+    }
+
+    /** Returns the log position of the oldest message that waits to be imported. */
+    public long firstNeeded() {
+        return bridges.values().stream()
+                .mapToLong(bridge -> bridge.firstNeeded(log.state()))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private String misplaced(String topic) {
+        return "Topic %s exists in other broker groups, where its messages cannot reach JMS. Run 'waystation topic spread %s --groups %s'."
+                .formatted(topic, topic, engine.setup().group());
+    }
+}

@@ -1,0 +1,35 @@
+package io.waystation.wire.jms;
+
+/**
+ * The commands of {@link JmsOperation#MANAGE}. Arguments without a field of their own, and the
+ * attributes of listed items, are in {@code PROPERTIES} under their names in the HTTP API. While a
+ * response has a {@code CURSOR} or {@code CONTINUATION}, repeat the request with it.
+ */
+public enum JmsCommand {
+    /** Returns all destinations as {@code ITEMS}, or one: {@code [DESTINATION]}. */
+    LIST_DESTINATIONS,
+    /** Creates or configures a destination: {@code DESTINATION} and the settings to change. */
+    PUT_DESTINATION,
+    /** Deletes a destination that has no consumers: {@code DESTINATION}. */
+    DELETE_DESTINATION,
+    /** Returns the subscriptions to topics as {@code ITEMS}. */
+    LIST_SUBSCRIPTIONS,
+    /** Deletes a durable subscription that has no consumers: {@code id}. */
+    DELETE_SUBSCRIPTION,
+    /** Works like {@link JmsOperation#BROWSE}. */
+    BROWSE,
+    /** Deletes waiting messages: {@code DESTINATION, [SELECTOR]}. Returns {@code COUNT}. */
+    PURGE,
+    /** Like {@link #PURGE}, but moves a queue's messages to the queue {@code target}. */
+    MOVE,
+    /** Like {@link #PURGE}, but returns dead letters to the queue or subscription they left. */
+    RETRY,
+    /** Returns the XA branches in doubt as {@code ITEMS}. */
+    LIST_TRANSACTIONS,
+    /** Commits a prepared branch heuristically: {@code XID}. */
+    COMMIT_TRANSACTION,
+    /** Rolls a prepared branch back heuristically: {@code XID}. */
+    ROLLBACK_TRANSACTION,
+    /** Forgets a heuristically completed branch: {@code XID}. */
+    FORGET_TRANSACTION
+}

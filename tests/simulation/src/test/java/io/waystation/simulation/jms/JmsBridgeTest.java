@@ -1,0 +1,167 @@
+package io.waystation.simulation.jms;
+
+import static io.waystation.simulation.jms.Requests.assertFails;
+import static io.waystation.simulation.jms.Requests.message;
+import static io.waystation.wire.jms.JmsField.BODY;
+import static io.waystation.wire.jms.JmsField.BODY_LENGTH;
+import static io.waystation.wire.jms.JmsField.CORRELATION_ID;
+import static io.waystation.wire.jms.JmsField.INDEX;
+import static io.waystation.wire.jms.JmsField.MESSAGE;
+import static io.waystation.wire.jms.JmsField.PROPERTIES;
+import static io.waystation.wire.jms.JmsField.TYPE;
+import static io.waystation.wire.jms.JmsOperation.READ_CHUNK;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.group.GroupView;
+import io.waystation.broker.group.MessageDraft;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.SendCommand;
+import io.waystation.simulation.replication.DelayedStrategy;
+import io.waystation.spi.store.QueueIndex;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.message.MessageProperties;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.message.SysFlag;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.Deflater;
+
+final class JmsBridgeTest {
+    private static final JmsAddress QUEUE = JmsAddress.queue("ORDERS.IN");
+
+    private final JmsNode node = new JmsNode(3);
+    private final ModelClient client = node.connect();
+
+    @BeforeEach
+    void link() {
+        client.configure(QUEUE, "rocketmqTopic", "orders");
+    }
+
+    @Test
+    void eachMessageCrossesOnceDespiteCrashes() {
+        node.chances = DelayedStrategy.Chances.ROUGH;
+        for (int i = 0; i < 100; i++) {
+            client.send(message(QUEUE, "jms-" + i));
+            sendByRocketMq(ByteBuffer.wrap(("rocketmq-" + i).getBytes(StandardCharsets.UTF_8)), 0);
+            node.pass(node.random.nextInt(80));
+            node.crash();
+        }
+        node.pass(3_000);
+        List<String> inTopic =
+                topic().stream()
+                        .map(each -> StandardCharsets.UTF_8.decode(each.body()).toString())
+                        .sorted()
+                        .toList();
+        assertTrue(inTopic.size() > 150);
+        assertEquals(inTopic, client.consume(client.open(QUEUE)).stream().sorted().toList());
+        node.assertEmpty();
+    }
+
+    @Test
+    void mapsPropertiesAndDeadLettersACopyThatDoesNotFit() {
+        client.send(
+                message(QUEUE, "a")
+                        .with(CORRELATION_ID, "c")
+                        .with(PROPERTIES, Map.of("DELAY", 3, "TAGS", "t")),
+                message(QUEUE, "b").with(TYPE, "x".repeat(40_000)));
+        node.pass(1_000);
+        assertEquals(
+                List.of(
+                        Map.of(
+                                "JMS_DELAY",
+                                "3",
+                                "TAGS",
+                                "t",
+                                "JMSCorrelationID",
+                                "c",
+                                "JMSBodyType",
+                                "none",
+                                "CLUSTER",
+                                "C")),
+                topic().stream()
+                        .map(each -> MessageProperties.toMap(each.propertiesBytes()))
+                        .toList());
+        assertEquals(List.of("b"), client.consume(client.open(JmsAddress.queue("DLQ"))));
+    }
+
+    @Test
+    void aCompressedMessageWaitsThroughRetentionUntilTheQueueHasRoom() {
+        client.configure(QUEUE, "bytesMax", 1L);
+        ByteBuffer compressed = ByteBuffer.allocate(1 << 16);
+        try (Deflater deflater = new Deflater()) {
+            deflater.setInput(new byte[4 << 20]);
+            deflater.finish();
+            deflater.deflate(compressed);
+        }
+        sendByRocketMq(compressed.flip(), SysFlag.COMPRESSED);
+        node.pass(100);
+        node.trim();
+        client.configure(QUEUE, "bytesMax", 0L);
+        node.pass(2_000);
+        JmsFields delivery = client.receive(client.open(QUEUE), 1).getFirst();
+        assertEquals(4 << 20, JmsFields.decode(delivery.get(MESSAGE)).get(BODY_LENGTH));
+        assertArrayEquals(
+                new byte[1 << 20], client.call(READ_CHUNK, delivery.with(INDEX, 3)).get(BODY));
+    }
+
+    @Test
+    void refusesATopicThatCannotBeLinked() {
+        JmsAddress second = JmsAddress.topic("second");
+        assertFails(
+                JmsError.ILLEGAL_STATE, () -> client.configure(second, "rocketmqTopic", "orders"));
+        assertFails(
+                JmsError.ILLEGAL_STATE,
+                () -> client.configure(second, "rocketmqTopic", "elsewhere"));
+        assertFails(
+                JmsError.INVALID_REQUEST, () -> client.configure(second, "rocketmqTopic", "a.b"));
+    }
+
+    /** The outcome does not matter: the tests compare with what the topic holds. */
+    private void sendByRocketMq(ByteBuffer body, int systemFlag) {
+        node.engine.send(
+                new SendCommand(
+                        "orders",
+                        0,
+                        1,
+                        List.of(
+                                new MessageDraft(body, ByteBuffer.allocate(0))
+                                        .flagged(0, systemFlag))) {
+                    @Override
+                    public void committed() {}
+
+                    @Override
+                    public void refused(Refusal refusal) {}
+                });
+    }
+
+    private List<StoredMessage> topic() {
+        List<StoredMessage> found = new ArrayList<>();
+        GroupView view = node.engine.view();
+        view.queue(view.topic("orders"), 0)
+                .read(
+                        0,
+                        new QueueIndex.Limits(999, 1 << 20, 999),
+                        tags -> true,
+                        (offset, bytes) ->
+                                found.add(
+                                        new StoredMessage()
+                                                .wrap(
+                                                        ByteBuffer.allocate(bytes.remaining())
+                                                                .put(bytes)
+                                                                .flip(),
+                                                        0)));
+        return found;
+    }
+}

@@ -1,0 +1,145 @@
+package io.waystation.simulation.jms;
+
+import static io.waystation.simulation.jms.Requests.assertFails;
+import static io.waystation.simulation.jms.Requests.fields;
+import static io.waystation.simulation.jms.Requests.message;
+import static io.waystation.simulation.jms.Requests.messages;
+import static io.waystation.wire.jms.JmsField.BODY;
+import static io.waystation.wire.jms.JmsField.DELIVERY_TIME;
+import static io.waystation.wire.jms.JmsField.DESTINATION;
+import static io.waystation.wire.jms.JmsField.DURABLE;
+import static io.waystation.wire.jms.JmsField.EXPIRATION;
+import static io.waystation.wire.jms.JmsField.NAME;
+import static io.waystation.wire.jms.JmsField.PRIORITY;
+import static io.waystation.wire.jms.JmsField.PROPERTIES;
+import static io.waystation.wire.jms.JmsField.SELECTOR;
+import static io.waystation.wire.jms.JmsField.SHARED;
+import static io.waystation.wire.jms.JmsField.TRANSACTION;
+import static io.waystation.wire.jms.JmsField.UPLOAD;
+import static io.waystation.wire.jms.JmsField.XID;
+import static io.waystation.wire.jms.JmsOperation.SEND;
+import static io.waystation.wire.jms.JmsOperation.WRITE_CHUNK;
+import static io.waystation.wire.jms.JmsOperation.XA_COMMIT;
+import static io.waystation.wire.jms.JmsOperation.XA_END;
+import static io.waystation.wire.jms.JmsOperation.XA_PREPARE;
+import static io.waystation.wire.jms.JmsOperation.XA_START;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.broker.jms.store.Table;
+import io.waystation.spi.Term;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsFields;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Opens a log written in JMS format 1. Its entries contain the state rows verbatim, so it covers
+ * both formats. Never rewrite the fixture; add one for a new format with {@code
+ * -Djms.fixture=FILE}.
+ */
+final class JmsFormatTest {
+    private static final JmsAddress QUEUE = JmsAddress.queue("ORDERS.IN");
+    private static final JmsAddress TOPIC = JmsAddress.topic("价格");
+
+    private final JmsFields branch =
+            messages(message(QUEUE, "prepared")).with(XID, new byte[] {0, 0, 0, 1, 1, 7, 8});
+    private final JmsFields durable =
+            fields(DESTINATION, TOPIC)
+                    .with(NAME, "s")
+                    .with(DURABLE, true)
+                    .with(SHARED, true)
+                    .with(SELECTOR, "n = 1");
+
+    @Test
+    void opensFormat1() throws IOException {
+        try (InputStream in = getClass().getResourceAsStream("format-1.base64")) {
+            verify(new String(in.readAllBytes(), StandardCharsets.US_ASCII).lines().toList());
+        }
+    }
+
+    @Test
+    void opensTheCurrentFormat() throws IOException {
+        JmsNode node = new JmsNode(4);
+        ModelClient client = node.connect();
+        client.send(message(QUEUE, "held"));
+        client.receive(client.open(QUEUE), 1);
+        client.configure(QUEUE, "messagesMax", 77L);
+        client.configure(TOPIC, "rocketmqTopic", "prices");
+        client.open(durable);
+        ModelClient lost = node.connect();
+        assertFails(JmsError.XID_UNKNOWN, () -> lost.call(XA_PREPARE, branch));
+        lost.goAway(1_000_000);
+        node.trim();
+        node.pass(3_000);
+        client.send(
+                message(QUEUE, "urgent").with(PRIORITY, 9).with(EXPIRATION, Long.MAX_VALUE),
+                message(QUEUE, "delayed").with(DELIVERY_TIME, node.clock.wallMs() + 5_000),
+                message(TOPIC, "published").with(PROPERTIES, Map.of("n", 1)));
+        client.call(SEND, messages(message(QUEUE, "uncommitted")).with(TRANSACTION, 1L));
+        client.call(WRITE_CHUNK, fields(UPLOAD, 1L).with(BODY, new byte[3]));
+        Stream.of(XA_START, XA_END, XA_PREPARE)
+                .forEach(operation -> client.call(operation, branch));
+        node.pass(500);
+        assertEquals(
+                List.of(Table.DELETED),
+                Stream.of(Table.values()).filter(table -> !node.hasRows(table)).toList());
+
+        List<String> records =
+                node.committed.records().stream()
+                        .map(
+                                record ->
+                                        StandardCharsets.US_ASCII
+                                                .decode(Base64.getEncoder().encode(record.bytes()))
+                                                .toString())
+                        .toList();
+        if (System.getProperty("jms.fixture") != null) {
+            Files.write(Path.of(System.getProperty("jms.fixture")), records);
+        }
+        verify(records);
+    }
+
+    private void verify(List<String> records) {
+        JmsNode node = new JmsNode(5);
+        node.store
+                .log()
+                .append(
+                        IntStream.range(0, records.size())
+                                .mapToObj(
+                                        i ->
+                                                new LogFrame(
+                                                        i + 1,
+                                                        Term.of(0, 0, 1),
+                                                        FrameKind.RECORD,
+                                                        ByteBuffer.wrap(
+                                                                Base64.getDecoder()
+                                                                        .decode(records.get(i)))))
+                                .toList());
+        node.committed.commit(node.store.log(), records.size());
+        node.pass(20_000);
+        ModelClient client = node.connect();
+        client.call(XA_COMMIT, branch);
+        assertEquals(
+                List.of("urgent", "held", "delayed", "prepared"),
+                client.consume(client.open(QUEUE)));
+        assertEquals(List.of("published"), client.consume(client.open(durable)));
+        assertEquals(77L, client.attribute(QUEUE, "messagesMax"));
+        assertEquals("prices", client.attribute(TOPIC, "rocketmqTopic"));
+        node.assertEmpty();
+    }
+}

@@ -1,0 +1,205 @@
+package io.waystation.simulation.jms;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.DiskUsage;
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.GroupEvents;
+import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.TransactionCheck;
+import io.waystation.broker.jms.JmsService;
+import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.simulation.env.EventLoop;
+import io.waystation.simulation.env.SimulatedClock;
+import io.waystation.simulation.env.SimulatedEnvironment;
+import io.waystation.simulation.replication.CommittedLog;
+import io.waystation.simulation.replication.DelayedStrategy;
+import io.waystation.simulation.replication.OtherMaster;
+import io.waystation.simulation.store.SeededDiskBehaviour;
+import io.waystation.simulation.store.SimulatedStores;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.replication.ReplicaPorts;
+import io.waystation.spi.store.GroupStore;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** A group with JMS under the simulator. Its disk outlives crashes and sometimes refuses writes. */
+final class JmsNode implements GroupEvents {
+    private static final Path DIRECTORY = Path.of("g");
+    private static final GroupName GROUP = new GroupName("g");
+    private static final NodeId NODE = new NodeId("n");
+
+    final EventLoop loop = new EventLoop();
+    final SimulatedClock clock = new SimulatedClock(loop);
+    final SplittableRandom random;
+    final CommittedLog committed = new CommittedLog(record -> {});
+    final List<ModelClient> clients = new ArrayList<>();
+    DelayedStrategy.Chances chances = DelayedStrategy.Chances.CALM;
+    UnaryOperator<GroupStore> storeFault = store -> store;
+    DiskUsage disk = DiskUsage.UNLIMITED;
+    SimulatedEnvironment environment;
+    GroupStore store;
+    GroupEngine engine;
+    JmsService service;
+    private final SimulatedStores stores;
+    private DelayedStrategy strategy;
+
+    JmsNode(long seed) {
+        random = new SplittableRandom(seed);
+        stores =
+                new SimulatedStores(
+                        new SeededDiskBehaviour(loop, random.split()), (index, record) -> {});
+        boot();
+    }
+
+    ModelClient connect() {
+        return connect(Caller.UNRESTRICTED);
+    }
+
+    ModelClient connect(Caller caller) {
+        ModelClient client = new ModelClient(this, "client-" + random.nextLong(), caller);
+        clients.add(client);
+        return client;
+    }
+
+    void crash() {
+        environment.crash();
+        strategy.crash();
+        stores.crash(DIRECTORY, random);
+        boot();
+        clients.forEach(ModelClient::dropSocket);
+    }
+
+    void pass(long ms) {
+        loop.runUntil(loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(ms));
+    }
+
+    void await(BooleanSupplier condition) {
+        for (int waitedMs = 0; !condition.getAsBoolean(); waitedMs++) {
+            assertTrue(waitedMs < 120_000, "no progress");
+            pass(1);
+        }
+    }
+
+    /** Lets retention delete all that it may. */
+    void trim() {
+        engine.trim(
+                store.status().appliedPosition(),
+                new Completion() {
+                    @Override
+                    public void committed() {}
+
+                    @Override
+                    public void refused(Refusal refusal) {}
+                });
+    }
+
+    /** Asserts that no row is left of any message. */
+    void assertEmpty() {
+        pass(2_000);
+        assertEquals(
+                List.of(),
+                Stream.of(
+                                Table.PAYLOAD,
+                                Table.RELOCATED,
+                                Table.AVAILABLE,
+                                Table.SCHEDULED,
+                                Table.EXPIRY,
+                                Table.DELIVERY,
+                                Table.STAGED,
+                                Table.TRANSACTION,
+                                Table.UPLOAD,
+                                Table.DELETED)
+                        .filter(this::hasRows)
+                        .toList());
+    }
+
+    boolean hasRows(Table table) {
+        List<byte[]> keys = new ArrayList<>();
+        store.state().scan(table.key(), table.key(), (key, value) -> !keys.add(key));
+        return !keys.isEmpty();
+    }
+
+    private void boot() {
+        environment = new SimulatedEnvironment(loop, clock, random.split());
+        store = storeFault.apply(stores.open(GROUP, DIRECTORY));
+        SerialExecutor executor = environment.executor("g", 400);
+        GroupSetup setup =
+                new GroupSetup(
+                        GROUP,
+                        NODE,
+                        List.of(NODE),
+                        true,
+                        "C",
+                        ByteBuffer.allocate(8),
+                        new GroupSetup.Topics(true, 4),
+                        GroupSetup.Retention.FOREVER,
+                        new GroupSetup.Pending(
+                                List.of(1L),
+                                3_600_000,
+                                1 << 20,
+                                new GroupSetup.Transactions(50, 100, 3, 60_000)),
+                        () -> disk);
+        engine = new GroupEngine(setup, store, environment, executor, this);
+        service = new JmsService(engine, environment, executor, "elsewhere"::equals);
+        strategy =
+                new DelayedStrategy(
+                        loop, random.split(), committed, OtherMaster.NONE, chances, () -> {});
+        engine.attach(strategy, ReplicaPorts.ALONE);
+    }
+
+    @Override
+    public void onMaster(Term term) {
+        service.start();
+    }
+
+    @Override
+    public void onNotMaster() {
+        service.stop();
+    }
+
+    @Override
+    public void onArrival(long queue) {}
+
+    @Override
+    public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> gone) {}
+
+    @Override
+    public boolean mayAsk(String producerGroup) {
+        return false;
+    }
+
+    @Override
+    public void onTransactionCheck(TransactionCheck check) {}
+
+    @Override
+    public void onUnreadable(long position) {
+        throw new AssertionError("unreadable entry at " + position);
+    }
+
+    @Override
+    public void onTrimHeld(long keptBytes) {}
+
+    @Override
+    public void onFailure(WaystationException cause) {
+        throw cause;
+    }
+}

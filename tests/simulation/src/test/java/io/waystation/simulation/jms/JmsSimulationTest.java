@@ -1,0 +1,244 @@
+package io.waystation.simulation.jms;
+
+import static io.waystation.simulation.jms.Requests.bodies;
+import static io.waystation.simulation.jms.Requests.ids;
+import static io.waystation.simulation.jms.Requests.message;
+import static io.waystation.simulation.jms.Requests.messages;
+import static io.waystation.wire.jms.JmsField.COUNT;
+import static io.waystation.wire.jms.JmsField.DELIVERY_IDS;
+import static io.waystation.wire.jms.JmsField.DELIVERY_TIME;
+import static io.waystation.wire.jms.JmsField.MESSAGES;
+import static io.waystation.wire.jms.JmsField.PRIORITY;
+import static io.waystation.wire.jms.JmsField.PROPERTIES;
+import static io.waystation.wire.jms.JmsField.TRANSACTION;
+import static io.waystation.wire.jms.JmsField.XID;
+import static io.waystation.wire.jms.JmsOperation.COMMIT;
+import static io.waystation.wire.jms.JmsOperation.ROLLBACK;
+import static io.waystation.wire.jms.JmsOperation.SEND;
+import static io.waystation.wire.jms.JmsOperation.XA_COMMIT;
+import static io.waystation.wire.jms.JmsOperation.XA_END;
+import static io.waystation.wire.jms.JmsOperation.XA_PREPARE;
+import static io.waystation.wire.jms.JmsOperation.XA_ROLLBACK;
+import static io.waystation.wire.jms.JmsOperation.XA_START;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.jms.store.Table;
+import io.waystation.simulation.Seeds;
+import io.waystation.simulation.replication.DelayedStrategy;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.StateTable;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsProtocol;
+
+import org.junit.jupiter.api.Test;
+
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * A producer, workers that consume and produce in local and XA transactions, and a final consumer,
+ * through crashes, lost masterships, truncated logs, refused writes, lost sockets and retention.
+ */
+final class JmsSimulationTest {
+    private static final JmsAddress IN = JmsAddress.queue("IN");
+    private static final JmsAddress OUT = JmsAddress.queue("OUT");
+    private static final JmsAddress ORDERED = JmsAddress.queue("ORDERED");
+
+    @Test
+    void everyMessageArrivesExactlyOnce() {
+        List<Run> runs =
+                Seeds.run(
+                        Boolean.getBoolean("waystation.full") ? 600 : 25,
+                        seed -> new Run(seed).run());
+        assertTrue(runs.stream().anyMatch(run -> run.crashes > 0 && run.commits > 0));
+    }
+
+    @Test
+    void findsABrokerThatForgetsSequences() {
+        assertFinds(run -> run.node.storeFault = JmsSimulationTest::withoutSequences);
+    }
+
+    @Test
+    void findsRetentionThatIgnoresMessages() {
+        assertFinds(
+                run ->
+                        run.beforeTrim =
+                                () ->
+                                        run.node
+                                                .engine
+                                                .trimHolds()
+                                                .remove("unconsumed JMS messages"));
+    }
+
+    private static void assertFinds(Consumer<Run> bug) {
+        AssertionError found =
+                assertThrows(
+                        AssertionError.class,
+                        () -> {
+                            for (long seed = 1; seed <= 10; seed++) {
+                                Run run = new Run(seed);
+                                bug.accept(run);
+                                run.run();
+                            }
+                        });
+        assertTrue(found.getMessage().contains("exactly once"), found.getMessage());
+    }
+
+    private static GroupStore withoutSequences(GroupStore real) {
+        StateTable forgetful =
+                new StateTable() {
+                    @Override
+                    public byte[] get(byte[] key) {
+                        return Arrays.mismatch(key, Table.SEQUENCE.key()) == 2
+                                ? null
+                                : real.state().get(key);
+                    }
+
+                    @Override
+                    public void scan(byte[] prefix, byte[] from, Visitor visitor) {
+                        real.state().scan(prefix, from, visitor);
+                    }
+                };
+        return (GroupStore)
+                Proxy.newProxyInstance(
+                        GroupStore.class.getClassLoader(),
+                        new Class<?>[] {GroupStore.class},
+                        (proxy, method, arguments) ->
+                                method.getName().equals("state")
+                                        ? forgetful
+                                        : method.invoke(real, arguments));
+    }
+
+    private static final class Run {
+        final JmsNode node;
+        final List<String> sent = new ArrayList<>();
+        final List<CompletableFuture<JmsFields>> sends = new ArrayList<>();
+        Runnable beforeTrim = () -> {};
+        int crashes;
+        int commits;
+        long lastTransaction;
+
+        Run(long seed) {
+            node = new JmsNode(seed);
+        }
+
+        Run run() {
+            ModelClient producer = node.connect();
+            producer.configure(IN, "deliveriesMax", 0L);
+            node.chances = DelayedStrategy.Chances.ROUGH;
+            node.crash();
+            injectFaults();
+            List<Worker> workers = List.of(new Worker(), new Worker());
+            for (int step = 0; step < 60; step++) {
+                produce(producer);
+                workers.get(node.random.nextInt(2)).step();
+            }
+            node.chances = DelayedStrategy.Chances.CALM;
+            node.crash();
+            node.await(() -> sends.stream().allMatch(CompletableFuture::isDone));
+            node.pass(100);
+            workers.forEach(worker -> worker.client.goAway(1_000_000));
+            node.pass(JmsProtocol.FAILOVER_GRACE_MS + 5_000);
+            ModelClient sink = node.connect();
+            assertEquals(sent, sink.consume(sink.open(ORDERED)), "exactly once and in order");
+            List<String> found = new ArrayList<>(sink.consume(sink.open(OUT)));
+            assertEquals(commits, found.size(), "committed exactly once");
+            found.addAll(sink.consume(sink.open(IN)));
+            assertEquals(sent, found.stream().sorted().toList(), "exactly once");
+            assertEquals(0L, sink.attribute(IN, "depth"));
+            node.assertEmpty();
+            return this;
+        }
+
+        private void produce(ModelClient producer) {
+            for (int left = node.random.nextInt(4); left > 0; left--) {
+                String body = "%04d".formatted(sent.size());
+                sent.add(body);
+                JmsFields work =
+                        message(IN, body)
+                                .with(PRIORITY, node.random.nextInt(10))
+                                .with(
+                                        DELIVERY_TIME,
+                                        node.clock.wallMs() + node.random.nextInt(-300, 100))
+                                .with(
+                                        PROPERTIES,
+                                        Map.of("JMSXGroupID", "g" + node.random.nextInt(20)));
+                sends.add(producer.start(SEND, messages(work, message(ORDERED, body))));
+            }
+        }
+
+        private void injectFaults() {
+            if (!node.chances.losesMastership()) {
+                return;
+            }
+            switch (node.random.nextInt(4)) {
+                case 0 -> {
+                    node.crash();
+                    crashes++;
+                }
+                case 1 -> {
+                    beforeTrim.run();
+                    node.trim();
+                }
+                default -> node.clients.get(node.random.nextInt(node.clients.size())).dropSocket();
+            }
+            node.loop.after(node.random.nextInt(120_000_000), this::injectFaults);
+        }
+
+        /** Holds messages between its steps, so that the workers interleave. */
+        private final class Worker {
+            final ModelClient client = node.connect();
+            final long consumer = client.open(IN);
+            List<JmsFields> held = List.of();
+
+            void step() {
+                try {
+                    finishTransaction();
+                } catch (WireException e) {
+                    throw new AssertionError("a request did not take effect exactly once", e);
+                }
+                held = client.receive(consumer, node.random.nextInt(1, 4));
+            }
+
+            private void finishTransaction() {
+                JmsFields work =
+                        messages(
+                                bodies(held).stream()
+                                        .map(body -> message(OUT, body))
+                                        .toArray(JmsFields[]::new));
+                work.with(TRANSACTION, ++lastTransaction).with(DELIVERY_IDS, ids(held));
+                if (node.random.nextBoolean()) {
+                    client.call(SEND, work);
+                    work.with(MESSAGES, null).with(COUNT, held.size());
+                }
+                boolean isCommitted = node.random.nextInt(4) > 0;
+                if (node.random.nextBoolean()) {
+                    client.call(isCommitted ? COMMIT : ROLLBACK, work);
+                } else {
+                    work.with(
+                            XID,
+                            ByteBuffer.allocate(13)
+                                    .putInt(1)
+                                    .put((byte) 8)
+                                    .putLong(lastTransaction)
+                                    .array());
+                    Stream.of(XA_START, XA_END, XA_PREPARE, isCommitted ? XA_COMMIT : XA_ROLLBACK)
+                            .forEach(operation -> client.call(operation, work));
+                }
+                commits += isCommitted ? held.size() : 0;
+            }
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package io.waystation.simulation.jms;
+
+import static io.waystation.simulation.jms.Requests.bodies;
+import static io.waystation.simulation.jms.Requests.fields;
+import static io.waystation.simulation.jms.Requests.ids;
+import static io.waystation.simulation.jms.Requests.messages;
+import static io.waystation.wire.jms.JmsField.ATTEMPT;
+import static io.waystation.wire.jms.JmsField.BYTES;
+import static io.waystation.wire.jms.JmsField.CONNECTION;
+import static io.waystation.wire.jms.JmsField.CONSUMER;
+import static io.waystation.wire.jms.JmsField.COUNT;
+import static io.waystation.wire.jms.JmsField.DELIVERY_ID;
+import static io.waystation.wire.jms.JmsField.DELIVERY_IDS;
+import static io.waystation.wire.jms.JmsField.DESTINATION;
+import static io.waystation.wire.jms.JmsField.DRAIN;
+import static io.waystation.wire.jms.JmsField.EPOCH;
+import static io.waystation.wire.jms.JmsField.ITEMS;
+import static io.waystation.wire.jms.JmsField.LAST_DELIVERY;
+import static io.waystation.wire.jms.JmsField.NAME;
+import static io.waystation.wire.jms.JmsField.PROPERTIES;
+import static io.waystation.wire.jms.JmsField.SEQUENCE;
+import static io.waystation.wire.jms.JmsOperation.ACKNOWLEDGE;
+import static io.waystation.wire.jms.JmsOperation.CONNECT;
+import static io.waystation.wire.jms.JmsOperation.FLOW;
+import static io.waystation.wire.jms.JmsOperation.MANAGE;
+import static io.waystation.wire.jms.JmsOperation.OPEN_CONSUMER;
+import static io.waystation.wire.jms.JmsOperation.SEND;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.jms.JmsService;
+import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.session.ClientLink;
+import io.waystation.broker.jms.session.JmsRequest;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsCommand;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A client that follows the protocol's failover rules, on a socket that loses what is in flight.
+ */
+final class ModelClient {
+    private static final long LATENCY_NS = 2_000_000;
+
+    long epoch;
+    private final JmsNode node;
+    private final String id;
+    private final Caller caller;
+    private final List<Pending> unanswered = new ArrayList<>();
+    private final List<JmsFields> received = new ArrayList<>();
+    private Socket socket;
+    private long attempt;
+    private long sequence;
+    private long lastDelivery;
+    private long lastConsumer;
+    private long awayUntilNs;
+
+    private record Pending(
+            JmsOperation operation, JmsFields request, CompletableFuture<JmsFields> response) {}
+
+    ModelClient(JmsNode node, String id, Caller caller) {
+        this.node = node;
+        this.id = id;
+        this.caller = caller;
+        reconnect();
+    }
+
+    CompletableFuture<JmsFields> start(JmsOperation operation, JmsFields request) {
+        JmsFields copy =
+                JmsFields.decode(request.encode())
+                        .with(SEQUENCE, operation.isSequenced() ? ++sequence : null);
+        Pending pending = new Pending(operation, copy, new CompletableFuture<>());
+        unanswered.add(pending);
+        if (socket.isConnected) {
+            socket.transmit(pending);
+        }
+        return pending.response;
+    }
+
+    JmsFields call(JmsOperation operation, JmsFields request) {
+        CompletableFuture<JmsFields> response = start(operation, request);
+        node.await(response::isDone);
+        if (response.isCompletedExceptionally()) {
+            WireException error = (WireException) response.exceptionNow();
+            throw new WireException(error.responseCode(), error.getMessage());
+        }
+        return response.resultNow();
+    }
+
+    JmsFields manage(JmsCommand command, JmsFields request) {
+        return call(MANAGE, request.with(NAME, command.name()));
+    }
+
+    void configure(JmsAddress destination, String setting, Object value) {
+        manage(
+                JmsCommand.PUT_DESTINATION,
+                fields(DESTINATION, destination).with(PROPERTIES, Map.of(setting, value)));
+    }
+
+    Object attribute(JmsAddress destination, String name) {
+        return manage(JmsCommand.LIST_DESTINATIONS, fields(DESTINATION, destination))
+                .get(ITEMS)
+                .getFirst()
+                .get(PROPERTIES)
+                .get(name);
+    }
+
+    void send(JmsFields... envelopes) {
+        call(SEND, messages(envelopes));
+    }
+
+    long open(JmsAddress destination) {
+        return open(fields(DESTINATION, destination));
+    }
+
+    long open(JmsFields request) {
+        call(OPEN_CONSUMER, request.with(CONSUMER, ++lastConsumer));
+        return lastConsumer;
+    }
+
+    /** Returns the messages that are available now, unacknowledged. */
+    List<JmsFields> receive(long consumer, int count) {
+        received.clear();
+        call(
+                FLOW,
+                fields(CONSUMER, consumer)
+                        .with(COUNT, count)
+                        .with(BYTES, Long.MAX_VALUE)
+                        .with(DRAIN, true));
+        return List.copyOf(received);
+    }
+
+    /** Receives and acknowledges all available messages. */
+    List<String> consume(long consumer) {
+        List<JmsFields> deliveries = receive(consumer, Integer.MAX_VALUE);
+        call(ACKNOWLEDGE, fields(DELIVERY_IDS, ids(deliveries)));
+        return bodies(deliveries);
+    }
+
+    void dropSocket() {
+        socket.close();
+    }
+
+    void goAway(long ms) {
+        awayUntilNs = node.loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(ms);
+        dropSocket();
+    }
+
+    private void reconnect() {
+        socket = new Socket();
+        JmsFields request =
+                fields(CONNECTION, id)
+                        .with(ATTEMPT, ++attempt)
+                        .with(EPOCH, epoch)
+                        .with(LAST_DELIVERY, lastDelivery);
+        socket.transmit(new Pending(CONNECT, request, new CompletableFuture<>()));
+    }
+
+    private final class Socket implements ClientLink {
+        boolean isConnected;
+        private boolean isOpen = true;
+
+        void transmit(Pending pending) {
+            JmsService.Response response =
+                    new JmsService.Response() {
+                        @Override
+                        public void succeeded(JmsFields result) {
+                            travel(() -> answered(pending, result));
+                        }
+
+                        @Override
+                        public void failed(WireException error) {
+                            travel(() -> refused(pending, error));
+                        }
+                    };
+            travel(
+                    () ->
+                            node.service.submit(
+                                    new JmsRequest(
+                                            this, caller, pending.operation, pending.request),
+                                    0,
+                                    response));
+        }
+
+        private void answered(Pending pending, JmsFields result) {
+            unanswered.remove(pending);
+            pending.response.complete(result);
+            if (pending.operation == CONNECT) {
+                epoch = result.get(EPOCH);
+                isConnected = true;
+                unanswered.forEach(this::transmit);
+            }
+        }
+
+        private void refused(Pending pending, WireException error) {
+            if (error.responseCode() == JmsError.RECONNECT.code()) {
+                close();
+            } else if (pending.operation == CONNECT) {
+                throw error;
+            } else {
+                unanswered.remove(pending);
+                pending.response.completeExceptionally(error);
+            }
+        }
+
+        private void travel(Runnable arrival) {
+            node.loop.after(
+                    LATENCY_NS,
+                    () -> {
+                        if (isOpen) {
+                            arrival.run();
+                        }
+                    });
+        }
+
+        @Override
+        public void deliver(JmsFields deliveries) {
+            travel(
+                    () -> {
+                        for (JmsFields delivery : deliveries.get(ITEMS)) {
+                            assertTrue(
+                                    delivery.get(DELIVERY_ID) > lastDelivery,
+                                    "delivery ids increase");
+                            lastDelivery = delivery.get(DELIVERY_ID);
+                            received.add(delivery);
+                        }
+                    });
+        }
+
+        @Override
+        public boolean isWritable() {
+            return node.random.nextInt(500) > 0;
+        }
+
+        @Override
+        public boolean isOpen() {
+            return isOpen;
+        }
+
+        @Override
+        public void close() {
+            if (isOpen) {
+                isOpen = false;
+                node.loop.after(
+                        Math.max(LATENCY_NS, awayUntilNs - node.loop.nowNs()),
+                        ModelClient.this::reconnect);
+            }
+        }
+    }
+}

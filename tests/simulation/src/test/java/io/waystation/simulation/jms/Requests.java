@@ -1,0 +1,58 @@
+package io.waystation.simulation.jms;
+
+import static io.waystation.wire.jms.JmsField.BODY;
+import static io.waystation.wire.jms.JmsField.DELIVERY_ID;
+import static io.waystation.wire.jms.JmsField.DESTINATION;
+import static io.waystation.wire.jms.JmsField.MESSAGE;
+import static io.waystation.wire.jms.JmsField.MESSAGES;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+
+import org.junit.jupiter.api.function.Executable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Builds requests and reads responses. */
+final class Requests {
+    private Requests() {}
+
+    static <T> JmsFields fields(JmsField<T> field, T value) {
+        return new JmsFields().with(field, value);
+    }
+
+    static JmsFields message(JmsAddress destination, String body) {
+        return fields(DESTINATION, destination).with(BODY, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static JmsFields messages(JmsFields... envelopes) {
+        return fields(MESSAGES, Stream.of(envelopes).map(JmsFields::encode).toList());
+    }
+
+    static long[] ids(List<JmsFields> deliveries) {
+        return deliveries.stream().mapToLong(delivery -> delivery.get(DELIVERY_ID)).toArray();
+    }
+
+    static List<String> bodies(List<JmsFields> items) {
+        return items.stream()
+                .map(
+                        item ->
+                                new String(
+                                        JmsFields.decode(item.get(MESSAGE)).get(BODY),
+                                        StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    static void assertFails(JmsError expected, Executable request) {
+        WireException error = assertThrows(WireException.class, request);
+        assertEquals(expected, JmsError.of(error.responseCode()), error.getMessage());
+    }
+}
