@@ -61,7 +61,7 @@ public final class BrokerLink {
     private final Listener listener;
     private volatile @Nullable RemotingChannel socket;
     private volatile @Nullable WireException failure;
-    private volatile String brokerName = "";
+    private volatile String resourceManagerId = "";
     private volatile String lossReason = "";
     private volatile long lastDeliveryId;
     private volatile boolean hasResponded;
@@ -86,9 +86,9 @@ public final class BrokerLink {
         return mutex;
     }
 
-    /** Returns the identity of the broker as an XA resource manager. */
-    public String brokerName() {
-        return brokerName;
+    /** Identifies the broker and the user, since only the same user can join an XA branch. */
+    public String resourceManagerId() {
+        return resourceManagerId;
     }
 
     public boolean isConnected() {
@@ -252,7 +252,7 @@ public final class BrokerLink {
             }
             requests.rewind();
             socket = channel;
-            brokerName = name;
+            resourceManagerId = name;
             hasResponded = false;
             listener.onConnected(hasExpired);
             if (hasExpired && resources.values().stream().anyMatch(Resource::holdsMessages)) {

@@ -35,6 +35,7 @@ public final class LinkSupervisor {
     private final BrokerLink link;
     private final ConnectionUrl url;
     private final Connector connector;
+    private final String user;
     private String master = "";
     private long attempt;
     private @Nullable Long epoch;
@@ -46,6 +47,7 @@ public final class LinkSupervisor {
     private LinkSupervisor(BrokerLink link, ConnectionUrl url, Optional<Credentials> credentials) {
         this.link = link;
         this.url = url;
+        user = credentials.map(Credentials::accessKey).orElse("");
         connector = new Connector(url, credentials, link::onBrokerRequest, this::isOverdue);
         outageStartNs = System.nanoTime();
         outageLimitMs = url.connectTimeoutMs();
@@ -181,7 +183,7 @@ public final class LinkSupervisor {
             if (hasExpired) {
                 restoreResources(socket);
             }
-            link.attach(socket, response.get(JmsField.NAME), hasExpired);
+            link.attach(socket, user + '@' + response.get(JmsField.NAME), hasExpired);
             hasExpired = false;
             return socket;
         } catch (WireException e) {

@@ -168,7 +168,8 @@ final class SessionXAResource implements XAResource {
     @Override
     public boolean isSameRM(@Nullable XAResource other) {
         return other instanceof SessionXAResource
-                && link.brokerName().equals(((SessionXAResource) other).link.brokerName());
+                && link.resourceManagerId()
+                        .equals(((SessionXAResource) other).link.resourceManagerId());
     }
 
     @Override

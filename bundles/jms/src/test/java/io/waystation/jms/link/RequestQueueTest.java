@@ -1,0 +1,54 @@
+package io.waystation.jms.link;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.jms.JmsProtocol;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+
+class RequestQueueTest {
+    private final RequestQueue queue = new RequestQueue();
+
+    @Test
+    void theOldestUnansweredRequestBoundsTheWindow() {
+        for (int i = 0; i <= JmsProtocol.SEQUENCE_WINDOW; i++) {
+            add(JmsOperation.SEND);
+        }
+        List<Request> sent = sendAll();
+        assertEquals(JmsProtocol.SEQUENCE_WINDOW, sent.size());
+        queue.answered(sent.getLast());
+        assertFalse(queue.canSend());
+        queue.answered(sent.getFirst());
+        assertTrue(queue.canSend());
+    }
+
+    @Test
+    void rewindingRepeatsRequestsInOrderButNotCredit() {
+        Request send = add(JmsOperation.SEND);
+        Request flow = add(JmsOperation.FLOW);
+        assertEquals(List.of(send, flow), sendAll());
+        Request commit = add(JmsOperation.COMMIT);
+        queue.rewind();
+        assertEquals(List.of(send, commit), sendAll());
+        assertTrue(flow.isDone());
+    }
+
+    private Request add(JmsOperation operation) {
+        return queue.add(operation, new JmsFields(), false);
+    }
+
+    private List<Request> sendAll() {
+        List<Request> sent = new ArrayList<>();
+        while (queue.canSend()) {
+            sent.add(queue.takeNext());
+        }
+        return sent;
+    }
+}

@@ -1,0 +1,110 @@
+package io.waystation.jmstests.cluster;
+
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.ReplicaStatus;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * Nodes of the installed tree with default settings, killed at the latest when the JVM exits. Not
+ * thread-safe.
+ */
+public final class TestCluster implements AutoCloseable {
+    /** The timeout of every step, generous for overloaded machines. */
+    public static final Duration LIMIT = Duration.ofMinutes(3);
+
+    public static final Path INSTALLATION =
+            Path.of(System.getProperty("waystation.installation")).normalize();
+
+    private static final String GROUP = "g1";
+    private static final Path PROGRAM = INSTALLATION.resolve("bin/waystation");
+
+    private static @Nullable TestCluster shared;
+
+    private final Path directory =
+            Path.of("target", "clusters", UUID.randomUUID().toString()).toAbsolutePath();
+    private final LocalCluster nodes;
+    private boolean isClosed;
+
+    /** Starts the nodes and waits until all replicas are in sync. */
+    public TestCluster(int nodeCount, int groups, String strategy, boolean hasConsole) {
+        Map<String, String> settings =
+                hasConsole ? Map.of() : Map.of("node.roles", "nameserver,broker");
+        nodes =
+                LocalCluster.create(
+                        directory,
+                        new ClusterPlan(nodeCount, groups, strategy, settings),
+                        PROGRAM,
+                        line -> {});
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        nodes.start(LIMIT);
+        nodes.awaitInSync(LIMIT);
+    }
+
+    /** Returns the single node that the tests of this JVM share. */
+    public static synchronized TestCluster shared() {
+        if (shared == null) {
+            shared = new TestCluster(1, 1, ClusterPlan.SINGLE, false);
+        }
+        return shared;
+    }
+
+    public String url() {
+        return "waystation://" + nodes.nameServers().replace(';', ',');
+    }
+
+    public LocalCluster nodes() {
+        return nodes;
+    }
+
+    /** Returns the master of the first group, which is the JMS home group. */
+    public ReplicaStatus master() {
+        return nodes.awaitMasters(LIMIT).master(GROUP).orElseThrow();
+    }
+
+    /** Runs {@code bin/waystation} against the first node and returns its output. */
+    public String command(String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(PROGRAM.toString()));
+        command.addAll(List.of(arguments));
+        command.add("--home=" + directory.resolve("n1"));
+        return run(command);
+    }
+
+    /** Runs a program, requires it to succeed and returns its output. */
+    public String run(List<String> command) throws IOException, InterruptedException {
+        Path output = Files.createTempFile(directory, "command", ".log");
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process process = builder.start();
+        try {
+            if (!process.waitFor(LIMIT) || process.exitValue() != 0) {
+                throw new AssertionError(command + " failed:\n" + Files.readString(output));
+            }
+            return Files.readString(output);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        if (!isClosed) {
+            isClosed = true;
+            nodes.killAll();
+            nodes.close();
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.waystation.jmstests.failover;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.jms.WaystationConnectionFactory;
+import io.waystation.jms.destination.WaystationQueue;
+import io.waystation.jmstests.cluster.TestCluster;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+import javax.jms.JMSConsumer;
+import javax.jms.JMSContext;
+import javax.jms.JMSException;
+import javax.jms.Queue;
+
+/** A producer and a transacted consume-and-produce loop run while masters are killed or frozen. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class MasterFailoverTest {
+    private static final int END = -1;
+    private static final int MESSAGES_PER_PHASE = 100;
+    private static final long WAIT_MS = TestCluster.LIMIT.toMillis();
+    private static final Queue IN = new WaystationQueue("ORDERS.IN");
+    private static final Queue OUT = new WaystationQueue("ORDERS.OUT");
+
+    private final Semaphore progress = new Semaphore(0);
+    private final List<JMSException> problems = new CopyOnWriteArrayList<>();
+    private volatile boolean isProducing = true;
+
+    private enum Fault {
+        KILL,
+        FREEZE
+    }
+
+    @Test
+    void nothingIsLostOrDuplicatedWhenTheMasterIsKilled() throws Exception {
+        run("sync", 1, Fault.KILL);
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({"sync, 3", "raft, 1"})
+    void nothingIsLostOrDuplicatedThroughRepeatedFaults(String strategy, int groups)
+            throws Exception {
+        run(strategy, groups, Fault.FREEZE, Fault.KILL, Fault.KILL);
+    }
+
+    private void run(String strategy, int groups, Fault... faults) throws Exception {
+        try (TestCluster cluster = new TestCluster(3, groups, strategy, false);
+                ExecutorService threads = Executors.newCachedThreadPool();
+                JMSContext context =
+                        new WaystationConnectionFactory(cluster.url())
+                                .createContext(JMSContext.CLIENT_ACKNOWLEDGE);
+                JMSContext producer = context.createContext(JMSContext.AUTO_ACKNOWLEDGE);
+                JMSContext worker = context.createContext(JMSContext.SESSION_TRANSACTED)) {
+            context.setExceptionListener(problems::add);
+            Queue temporary = context.createTemporaryQueue();
+            JMSConsumer replies = context.createConsumer(temporary);
+            context.createProducer().send(temporary, "unacknowledged").send(temporary, "waiting");
+            assertEquals("unacknowledged", replies.receiveBody(String.class, WAIT_MS));
+
+            Future<Integer> produced = threads.submit(() -> produce(producer));
+            Future<?> forwarded = threads.submit(() -> forward(worker));
+            inject(cluster, List.of(faults), List.of(produced, forwarded));
+            isProducing = false;
+            int count = produced.get();
+            forwarded.get();
+
+            assertEquals(List.of(), problems);
+            assertEquals("waiting", replies.receiveBody(String.class, WAIT_MS));
+            JMSConsumer results = context.createConsumer(OUT);
+            for (int expected = 0; expected < count; expected++) {
+                assertEquals(expected, results.receiveBody(Integer.class, WAIT_MS));
+                if (expected % MESSAGES_PER_PHASE == 0) {
+                    context.acknowledge();
+                }
+            }
+            assertEquals(END, results.receiveBody(Integer.class, WAIT_MS));
+            assertNull(results.receiveNoWait());
+            assertNull(context.createConsumer(IN).receiveNoWait());
+        }
+    }
+
+    private void inject(TestCluster cluster, List<Fault> faults, List<Future<?>> clients)
+            throws Exception {
+        LocalCluster nodes = cluster.nodes();
+        for (Fault fault : faults) {
+            nodes.start(TestCluster.LIMIT);
+            nodes.awaitInSync(TestCluster.LIMIT);
+            awaitProgress(clients);
+            String master = cluster.master().node();
+            if (fault == Fault.KILL) {
+                nodes.kill(master);
+                awaitProgress(clients);
+            } else {
+                nodes.pause(master);
+                awaitProgress(clients);
+                nodes.resume(master);
+            }
+        }
+    }
+
+    private void awaitProgress(List<Future<?>> clients) throws Exception {
+        progress.drainPermits();
+        while (!progress.tryAcquire(MESSAGES_PER_PHASE, 1, TimeUnit.SECONDS)) {
+            for (Future<?> client : clients) {
+                if (client.isDone()) {
+                    throw new AssertionError("A client ended early: " + client.get());
+                }
+            }
+        }
+    }
+
+    private int produce(JMSContext context) {
+        int count = 0;
+        while (isProducing) {
+            context.createProducer().send(IN, count++);
+        }
+        context.createProducer().send(IN, END);
+        return count;
+    }
+
+    /** Handles no exception: a failover must be invisible. */
+    private void forward(JMSContext context) {
+        JMSConsumer consumer = context.createConsumer(IN);
+        int number;
+        do {
+            number = consumer.receiveBody(Integer.class, WAIT_MS);
+            context.createProducer().send(OUT, number);
+            if (number % 5 == 0 || number == END) {
+                context.commit();
+            }
+            progress.release();
+        } while (number != END);
+    }
+}

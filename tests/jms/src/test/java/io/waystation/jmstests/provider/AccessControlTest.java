@@ -1,0 +1,62 @@
+package io.waystation.jmstests.provider;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.jms.WaystationConnectionFactory;
+import io.waystation.jmstests.JmsFixture;
+import io.waystation.jmstests.cluster.TestCluster;
+import io.waystation.wire.Credentials;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import javax.jms.ConnectionFactory;
+import javax.jms.JMSSecurityException;
+import javax.jms.JMSSecurityRuntimeException;
+import javax.jms.Queue;
+import javax.jms.Session;
+
+/** The JMS user and password are a client user's access key and secret key. */
+@Tag("full")
+class AccessControlTest extends JmsFixture {
+    @Test
+    void connectionsHaveThePermissionsOfTheirClientUser(@TempDir Path directory) throws Exception {
+        TestCluster cluster = closeLater(new TestCluster(1, 1, ClusterPlan.SINGLE, true));
+        Path keyFile = directory.resolve("keys");
+        Files.writeString(
+                keyFile,
+                cluster.command("client-user", "create", "shop", "--topic", "ORDERS*=PUB|SUB"));
+        Credentials keys = Credentials.read(keyFile);
+        cluster.command("client-user", "access-control", "on");
+        ConnectionFactory secured = new WaystationConnectionFactory(cluster.url());
+        assertThrows(
+                JMSSecurityException.class,
+                () -> {
+                    // The brokers apply the setting shortly after the command returns.
+                    while (!Thread.interrupted()) {
+                        secured.createConnection().close();
+                    }
+                });
+        assertThrows(
+                JMSSecurityRuntimeException.class,
+                () -> secured.createContext(keys.accessKey(), "wrong"));
+
+        Session shop =
+                connect(
+                                new WaystationConnectionFactory(
+                                        cluster.url(), keys.accessKey(), keys.secretKey()))
+                        .createSession();
+        assertEachThrows(
+                JMSSecurityException.class,
+                () -> sendIn(shop, queue, "a"),
+                () -> shop.createConsumer(queue));
+        Queue orders = shop.createQueue("ORDERS.IN");
+        sendIn(shop, orders, "a");
+        expect(shop.createConsumer(orders), "a");
+    }
+}

@@ -1,0 +1,134 @@
+package io.waystation.jmstests.provider;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.waystation.jmstests.cluster.TestCluster;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.File;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.spi.ToolProvider;
+
+/** An application runs with one jar of {@code clients/} and the JMS API, and nothing else. */
+class PackagedJarsTest {
+    @TempDir Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"javax, 2.0", "jakarta, 3.1"})
+    void anApplicationNeedsOnlyTheApi(String flavour, String apiVersion) throws Exception {
+        assertEquals(
+                expectedOutput(apiVersion, System.getProperty("java.specification.version")),
+                runApplication(flavour, System.getProperty("java.home")));
+    }
+
+    @Test
+    @Tag("full")
+    void theJavaxJarRunsOnJava8() throws Exception {
+        String javaHome = System.getenv("JAVA8_HOME");
+        String problem = "Set JAVA8_HOME to a Java 8 runtime";
+        assumeTrue(javaHome != null || Boolean.parseBoolean(System.getenv("CI")), problem);
+        assertNotNull(javaHome, problem);
+        assertEquals(expectedOutput("2.0", "1.8"), runApplication("javax", javaHome));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"javax", "jakarta"})
+    void nothingInTheJarCanClashWithAnApplication(String flavour) throws Exception {
+        try (JarFile jar = new JarFile(providerJar(flavour).toFile())) {
+            assertEquals(
+                    List.of(),
+                    jar.stream()
+                            .map(JarEntry::getName)
+                            .filter(name -> name.matches(".*\\.class|META-INF/services/.+"))
+                            .filter(name -> !name.replace('.', '/').contains("io/waystation/jms/"))
+                            .toList());
+        }
+    }
+
+    private static List<String> expectedOutput(String apiVersion, String javaVersion) {
+        return List.of(
+                "Waystation "
+                        + System.getProperty("waystation.version")
+                        + ", JMS "
+                        + apiVersion
+                        + ", Java "
+                        + javaVersion,
+                "[1, 2]",
+                "xa",
+                "InvalidSelectorException",
+                "listener");
+    }
+
+    private List<String> runApplication(String flavour, String javaHome) throws Exception {
+        Path source = directory.resolve("Application.java");
+        try (InputStream template = getClass().getResourceAsStream("/Application.java.txt")) {
+            Files.writeString(
+                    source,
+                    new String(template.readAllBytes(), UTF_8)
+                            .replace("javax.jms", flavour + ".jms"));
+        }
+        Files.write(
+                directory.resolve("jndi.properties"),
+                List.of(
+                        "java.naming.factory.initial=io.waystation.jms.WaystationInitialContextFactory",
+                        "java.naming.provider.url=" + TestCluster.shared().url(),
+                        "queue.jms/orders=ORDERS." + UUID.randomUUID()));
+        Path api =
+                Path.of(
+                        Class.forName(flavour + ".jms.Message")
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()
+                                .toURI());
+        String classPath =
+                String.join(
+                        File.pathSeparator,
+                        directory.toString(),
+                        api.toString(),
+                        providerJar(flavour).toString());
+        assertEquals(
+                0,
+                ToolProvider.findFirst("javac")
+                        .orElseThrow()
+                        .run(
+                                System.out,
+                                System.err,
+                                "--release",
+                                "8",
+                                "-cp",
+                                classPath,
+                                source.toString()));
+        return TestCluster.shared()
+                .run(
+                        List.of(
+                                javaHome + "/bin/java",
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                classPath,
+                                "Application"))
+                .lines()
+                .toList();
+    }
+
+    private static Path providerJar(String flavour) {
+        return TestCluster.INSTALLATION.resolve(
+                "clients/waystation-jms-%s-%s.jar"
+                        .formatted(flavour, System.getProperty("waystation.version")));
+    }
+}

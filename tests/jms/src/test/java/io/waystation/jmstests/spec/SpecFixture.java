@@ -1,0 +1,46 @@
+package io.waystation.jmstests.spec;
+
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.waystation.jmstests.JmsFixture;
+
+import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
+import org.apache.activemq.artemis.core.server.ActiveMQServers;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+
+import javax.jms.ConnectionFactory;
+
+/**
+ * The base of tests that use only the JMS API. With {@code -Dprovider=artemis} they run against
+ * embedded Artemis, which checks the tests' reading of the specification.
+ */
+abstract class SpecFixture extends JmsFixture {
+    private static final boolean IS_REFERENCE = "artemis".equals(System.getProperty("provider"));
+
+    private static ConnectionFactory reference;
+
+    @Override
+    protected ConnectionFactory createFactory() throws Exception {
+        return IS_REFERENCE ? reference() : super.createFactory();
+    }
+
+    private static synchronized ConnectionFactory reference() throws Exception {
+        if (reference == null) {
+            var configuration =
+                    new ConfigurationImpl()
+                            .setSecurityEnabled(false)
+                            .setJMXManagementEnabled(false)
+                            .addAcceptorConfiguration("vm", "vm://0");
+            ActiveMQServers.newActiveMQServer(configuration, false).start();
+            reference =
+                    new ActiveMQConnectionFactory(
+                            "vm://0?consumerWindowSize=0&blockOnAcknowledge=true&blockOnNonDurableSend=true&confirmationWindowSize=1048576");
+        }
+        return reference;
+    }
+
+    /** Skips the rest of a test on the reference. */
+    static void referenceDiffers(String how) {
+        assumeFalse(IS_REFERENCE, "Artemis " + how);
+    }
+}
