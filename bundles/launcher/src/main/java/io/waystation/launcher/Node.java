@@ -152,6 +152,7 @@ final class Node {
     private void start() throws IOException, InterruptedException {
         Container made = Container.boot(installation, home, build);
         container = made;
+        HealthFile.maintain(home, made.context());
         SettingsPublisher.publish(made.context(), settings, home);
         offer(made.context(), Runnable.class, this::restart, "restart");
         offer(made.context(), UnaryOperator.class, editor, "settings");

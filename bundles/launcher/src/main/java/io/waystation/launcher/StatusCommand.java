@@ -40,6 +40,11 @@ final class StatusCommand implements Callable<Integer> {
                     "state",
                     state.map(NodeState::phase).map(StatusCommand::word).orElse("starting"));
             state.ifPresent(known -> describe(known, facts));
+            String problem = HealthFile.read(home);
+            if (!problem.isEmpty()) {
+                facts.replace("state", "ready", "degraded");
+                facts.put("problem", problem);
+            }
         } else {
             facts.put("state", "stopped");
         }

@@ -43,6 +43,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -88,6 +90,7 @@ public final class Broker implements AutoCloseable {
     private volatile @Nullable AccessGate requests;
     private volatile @Nullable Runnable whenReady;
 
+    private final CompletableFuture<Failure> failure = new CompletableFuture<>();
     private volatile boolean isStopping;
 
     /**
@@ -103,6 +106,7 @@ public final class Broker implements AutoCloseable {
         clock = environment.clock();
         port = BrokerPort.open(options, node.threads().io(), this::handle);
         GroupStore opened = null;
+        List<SerialExecutor> started = List.of();
         try {
             StoreCopies.settle(options.folder());
             opened = node.stores().open(options.group(), options.folder());
@@ -110,6 +114,7 @@ public final class Broker implements AutoCloseable {
             store = opened;
             executor = environment.executor(name, EXECUTOR_TASKS_MAX);
             timers = environment.executor(name + "-timers", EXECUTOR_TASKS_MAX);
+            started = List.of(executor, timers);
             readers = new ReaderPool(node.threads().readers());
 
             engine = new GroupEngine(setup(storeHost), store, environment, executor, new Events());
@@ -186,6 +191,7 @@ public final class Broker implements AutoCloseable {
             timers.schedule(SLOW_TICK_NS, this::tickSlowly);
         } catch (RuntimeException e) {
             port.server().close();
+            started.forEach(SerialExecutor::close);
             if (opened != null) {
                 opened.close();
             }
@@ -252,6 +258,14 @@ public final class Broker implements AutoCloseable {
         return new OpenReplica(engine, store, endpoint());
     }
 
+    /** Why the group stopped on this node, and whether a new broker may take over its store. */
+    record Failure(String reason, boolean isRecoverable) {}
+
+    /** Completes, on the group's executor, if the group stops after an error. */
+    CompletableFuture<Failure> failure() {
+        return failure;
+    }
+
     public GroupStatus status() {
         return engine.status();
     }
@@ -298,7 +312,7 @@ public final class Broker implements AutoCloseable {
         readers.close();
         executor.close();
         store.close();
-        if (home != null) {
+        if (home != null && !failure.isDone()) {
             home.stoppedCleanly();
         }
         LOG.info("Broker of group {} is closed", options.group());
@@ -502,6 +516,8 @@ public final class Broker implements AutoCloseable {
 
         @Override
         public void onFailure(WaystationException cause) {
+            failure.complete(
+                    new Failure(String.valueOf(cause.getMessage()), store.isSafeToReopen()));
             routes.withdraw();
             LOG.error(
                     "Group {} has stopped on this node: {}",

@@ -56,6 +56,7 @@ public final class BrokerComponent {
     private final ServiceRegistration<SiteGroups> sites;
     private final ServiceRegistration<GroupQuarantines> quarantines;
     private @Nullable ServiceRegistration<BrokerComponent> registration;
+    private @Nullable ServiceRegistration<BrokerComponent> problem;
     private boolean isClosed;
 
     /**
@@ -93,6 +94,7 @@ public final class BrokerComponent {
         }
         SiteGroups replicas = () -> groups.all().stream().map(HostedGroup::site).toList();
         sites = context.registerService(SiteGroups.class, replicas, null);
+        groups.onHealthChange(this::publishHealth);
         backups = context.registerService(GroupBackups.class, new HostedBackups(groups), null);
         quarantines =
                 context.registerService(
@@ -125,6 +127,23 @@ public final class BrokerComponent {
                         BrokerComponent.class, this, FrameworkUtil.asDictionary(readiness));
     }
 
+    /** Publishes the stopped groups for {@code waystation status}. */
+    private synchronized void publishHealth() {
+        ServiceRegistration<BrokerComponent> previous = problem;
+        String stopped = String.join("; ", groups.stopped());
+        problem =
+                isClosed || stopped.isEmpty()
+                        ? null
+                        : context.registerService(
+                                BrokerComponent.class,
+                                this,
+                                FrameworkUtil.asDictionary(
+                                        Map.of("waystation.problem", "stopped " + stopped)));
+        if (previous != null) {
+            previous.unregister();
+        }
+    }
+
     /** A strategy has come; those groups take it that have it. */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
@@ -153,6 +172,7 @@ public final class BrokerComponent {
         quarantines.unregister();
         synchronized (this) {
             isClosed = true;
+            publishHealth();
             if (registration != null) {
                 registration.unregister();
             }

@@ -12,18 +12,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A group of this node through the lives of its broker: when the replica's data is replaced, the
- * broker goes and another one comes, on the same port. Methods may be called from any thread but an
- * I/O thread.
+ * A group of this node through the lives of its broker: when the replica's data is replaced or the
+ * group has failed, the broker is closed and a new one opened on the same port. Methods may be
+ * called from any thread but an I/O thread.
  */
 public final class HostedGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
-    private static final long TRY_AGAIN_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long DELAY_S_MAX = 30;
+
+    /** After so long without a failure, the next restart is quick again. */
+    private static final long STABLE_NS = TimeUnit.MINUTES.toNanos(5);
+
     private static final int TASKS_MAX = 16;
 
     private final BrokerOptions options;
@@ -33,16 +38,25 @@ public final class HostedGroup implements AutoCloseable {
     private final Set<ReplicationStrategy> strategies = new LinkedHashSet<>();
     private @Nullable Broker broker;
     private boolean isClosed;
+    private final Consumer<String> whenReady;
+    private volatile Runnable healthListener = () -> {};
+    private volatile @Nullable String stopReason;
+
+    // Confined to the executor.
+    private long delayS;
+    private long failedNs;
 
     /**
      * Opens the group's broker.
      *
-     * @param whenReady see {@link Broker#whenReady}; given where clients find it. Called once
+     * @param whenReady see {@link Broker#whenReady}; given where clients find it. Called for each
+     *     broker
      * @throws io.waystation.spi.WaystationException as {@link Broker} does
      */
     public HostedGroup(BrokerOptions options, NodeServices node, Consumer<String> whenReady) {
         this.options = options;
         this.node = node;
+        this.whenReady = whenReady;
         site =
                 new HostedSite(
                         new HostedSite.Options(
@@ -64,9 +78,7 @@ public final class HostedGroup implements AutoCloseable {
                             + ":"
                             + options.bind().getPort());
         } else {
-            Broker first = open();
-            first.whenReady(() -> whenReady.accept(options.group() + "@" + first.endpoint()));
-            broker = first;
+            broker = open();
         }
         executor = node.environment().executor("group-" + options.group() + "-lives", TASKS_MAX);
     }
@@ -74,6 +86,16 @@ public final class HostedGroup implements AutoCloseable {
     /** Returns this replica as a DR link sees it. */
     public SiteGroup site() {
         return site;
+    }
+
+    /** Returns why the group is stopped on this node, or null if it runs. */
+    @Nullable String stopReason() {
+        return stopReason;
+    }
+
+    /** Sets who is notified, on any thread, when {@link #stopReason} changes. */
+    void onHealthChange(Runnable listener) {
+        healthListener = listener;
     }
 
     BrokerOptions options() {
@@ -134,7 +156,44 @@ public final class HostedGroup implements AutoCloseable {
         Broker opened = new Broker(options, node);
         opened.whenRebuilt(() -> executor.execute(this::replace));
         site.opened(opened.replica());
+        opened.whenReady(() -> executor.execute(() -> ready(opened)));
+        var unused =
+                opened.failure().thenAccept(failure -> executor.execute(() -> failed(failure)));
         return opened;
+    }
+
+    private void ready(Broker opened) {
+        if (!opened.failure().isDone()) {
+            report(null);
+        }
+        whenReady.accept(options.group() + "@" + opened.endpoint());
+    }
+
+    private void failed(Broker.Failure failure) {
+        report(failure.reason());
+        if (failure.isRecoverable()) {
+            retry(this::replace);
+        } else {
+            LOG.error(
+                    "Group {} is not restarted automatically after a failed fsync: check the disk,"
+                            + " then reboot the machine",
+                    options.group());
+        }
+    }
+
+    private void retry(Runnable attempt) {
+        long nowNs = node.environment().clock().monotonicNs();
+        delayS = nowNs - failedNs > STABLE_NS ? 1 : Math.clamp(2 * delayS, 1, DELAY_S_MAX);
+        failedNs = nowNs;
+        LOG.warn("Group {} restarts on this node in {} s", options.group(), delayS);
+        executor.schedule(TimeUnit.SECONDS.toNanos(delayS), attempt);
+    }
+
+    private void report(@Nullable String reason) {
+        if (!Objects.equals(reason, stopReason)) {
+            stopReason = reason;
+            healthListener.run();
+        }
     }
 
     private void close(Broker closing) {
@@ -149,7 +208,11 @@ public final class HostedGroup implements AutoCloseable {
             broker = null;
         }
         if (old != null) {
-            close(old);
+            try {
+                close(old);
+            } catch (RuntimeException e) {
+                LOG.error("Group {} did not close cleanly", options.group(), e);
+            }
             reopen();
         }
     }
@@ -161,11 +224,9 @@ public final class HostedGroup implements AutoCloseable {
                 close(next);
             }
         } catch (RuntimeException e) {
-            LOG.error(
-                    "Group {} is not there on this node; it is opened again in 10 s",
-                    options.group(),
-                    e);
-            executor.schedule(TRY_AGAIN_NS, this::reopen);
+            LOG.error("Group {} cannot be opened on this node", options.group(), e);
+            report(String.valueOf(e.getMessage()));
+            retry(this::reopen);
         }
     }
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +46,7 @@ final class NodeGroups implements AutoCloseable {
     private final NodeServices node;
     private final Consumer<List<String>> whenReady;
     private final SerialExecutor executor;
+    private volatile Runnable healthListener = () -> {};
     private final Map<GroupName, HostedGroup> groups = new ConcurrentSkipListMap<>();
 
     /** By tasks of the executor alone. */
@@ -87,6 +89,24 @@ final class NodeGroups implements AutoCloseable {
         return groups.values();
     }
 
+    /** Returns "group: reason" for each group that has stopped on this node. */
+    List<String> stopped() {
+        List<String> stopped = new ArrayList<>();
+        groups.forEach(
+                (name, group) -> {
+                    String reason = group.stopReason();
+                    if (reason != null) {
+                        stopped.add(name + ": " + reason);
+                    }
+                });
+        return stopped;
+    }
+
+    /** Sets who is notified, on any thread, when {@link #stopped} may have changed. */
+    void onHealthChange(Runnable listener) {
+        healthListener = listener;
+    }
+
     @Nullable HostedGroup find(GroupName group) {
         return groups.get(group);
     }
@@ -108,7 +128,9 @@ final class NodeGroups implements AutoCloseable {
 
     private void open(BrokerOptions options) {
         GroupName name = options.group();
-        groups.put(name, new HostedGroup(options, node, endpoint -> ready(name, endpoint)));
+        HostedGroup group = new HostedGroup(options, node, endpoint -> ready(name, endpoint));
+        group.onHealthChange(() -> healthListener.run());
+        groups.put(name, group);
     }
 
     private void ready(GroupName group, String endpoint) {
@@ -190,6 +212,7 @@ final class NodeGroups implements AutoCloseable {
         synchronized (this) {
             endpoints.remove(group);
         }
+        healthListener.run();
         lookWhetherReady();
     }
 

@@ -99,7 +99,8 @@ final class SendBackProcessor {
         int level =
                 header.delayLevel() > 0
                         ? header.delayLevel()
-                        : FIRST_LEVEL + stored.reconsumeTimes();
+                        : Math.clamp(
+                                (long) FIRST_LEVEL + stored.reconsumeTimes(), 1, Integer.MAX_VALUE);
         return context.clock().wallMs() + context.engine().setup().pending().levelMs(level);
     }
 

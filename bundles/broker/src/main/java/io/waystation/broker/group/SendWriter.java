@@ -17,6 +17,7 @@ final class SendWriter {
     private static final int RECORD_BYTES_MAX = BatchRecord.LENGTH_MAX / 2;
 
     private static final int HELD_MAX = 1 << 16;
+    private static final long HELD_BYTES_MAX = 64 << 20;
 
     private final Overlay overlay;
     private final BatchPipeline pipeline;
@@ -26,6 +27,7 @@ final class SendWriter {
     private final GroupSetup.Transactions transactions;
     private final ArrayDeque<SendCommand> held = new ArrayDeque<>();
     private final DiskGuard disk;
+    private long heldBytes;
 
     SendWriter(
             Overlay overlay,
@@ -48,7 +50,8 @@ final class SendWriter {
     void send(SendCommand command) {
         if (!pipeline.isFull() && held.isEmpty()) {
             write(command);
-        } else if (held.size() < HELD_MAX) {
+        } else if (held.size() < HELD_MAX && heldBytes < HELD_BYTES_MAX) {
+            heldBytes += command.bytes();
             held.addLast(command);
         } else {
             command.refused(new Refusal(Reason.BUSY, "too many messages wait to be committed"));
@@ -58,13 +61,18 @@ final class SendWriter {
     /** Something was committed: writes what was held back. */
     void release() {
         while (!held.isEmpty() && !pipeline.isFull()) {
-            write(held.removeFirst());
+            write(takeHeld());
         }
+    }
+
+    private SendCommand takeHeld() {
+        heldBytes -= held.getFirst().bytes();
+        return held.removeFirst();
     }
 
     void refuseHeld(Refusal refusal) {
         while (!held.isEmpty()) {
-            held.removeFirst().refused(refusal);
+            takeHeld().refused(refusal);
         }
     }
 

@@ -8,6 +8,7 @@ import io.waystation.broker.memory.MemoryGroupStore;
 
 import org.junit.jupiter.api.Test;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** What a group refuses or holds back, and that it goes on by itself. */
@@ -124,6 +125,19 @@ final class GroupLimitsTest {
         group.store.log().flush();
         group.executor.run();
         assertEquals(24, group.takeTold().stream().filter(t -> t.startsWith("stored")).count());
+    }
+
+    @Test
+    void refusesSendsWhenTooManyBytesAreHeldBack() {
+        group.started();
+        group.takeTold();
+        group.store.log().hold(true);
+        ByteBuffer body = ByteBuffer.allocate(4 << 20);
+        for (int i = 0; i < 33; i++) {
+            group.send("T", 0, List.of(new MessageDraft(body, ByteBuffer.allocate(0))));
+            group.executor.run();
+        }
+        assertEquals(List.of("refused BUSY"), group.takeTold());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.waystation.broker.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.memory.MemoryGroupStore;
@@ -36,6 +37,20 @@ final class TimerTest {
         group.pass(100_000);
         assertEquals(List.of("later"), group.bodies("T", 1), "once");
         assertNoneWaits();
+    }
+
+    @Test
+    void setsAsideAMessageThatCannotBeProcessedAndDeliversTheOthers() {
+        sendIn(500, "before");
+        // A host of this length makes the stored message undecodable.
+        MessageDraft broken = GroupFixture.draft("broken", "").born(1, ByteBuffer.allocate(9));
+        group.send("T", 1, List.of(broken.deliverAt(group.environment.clock().wallMs() + 500)));
+        sendIn(500, "after");
+        group.takeTold();
+        assertThrows(RuntimeException.class, () -> group.pass(500));
+        group.pass(5_000);
+        assertEquals(List.of("unreadable"), group.takeTold());
+        assertEquals(List.of("before", "after"), group.bodies("T", 1));
     }
 
     @Test

@@ -59,6 +59,14 @@ public interface GroupStore extends AutoCloseable {
     StoreStatus status();
 
     /**
+     * Returns whether this store may be closed and opened again automatically after a failure. Not
+     * after a failed fsync: the operating system may then serve data that never reached the device.
+     */
+    default boolean isSafeToReopen() {
+        return true;
+    }
+
+    /**
      * Writes a copy of the store, as of one moment, into a folder that does not exist yet, while
      * reading and writing go on. A store opened on that folder continues from there. Blocks until
      * it is durable.

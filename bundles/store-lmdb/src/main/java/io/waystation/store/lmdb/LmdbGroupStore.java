@@ -34,6 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -86,12 +88,15 @@ final class LmdbGroupStore implements GroupStore {
             FolderLock lock,
             StateEnvironment stateEnvironment,
             StoreSettings settings,
-            JournalOpener journalOpener) {
+            JournalOpener journalOpener,
+            Deque<Runnable> cleanups) {
         this.folder = folder;
         this.lock = lock;
         this.stateEnvironment = stateEnvironment;
         this.journalExecutor = executor("store-" + group + "-journal");
         this.upkeepExecutor = executor("store-" + group + "-segments");
+        cleanups.push(journalExecutor::shutdown);
+        cleanups.push(upkeepExecutor::shutdown);
         StateMeta meta = stateEnvironment.meta();
         if (meta.isReset()) {
             Folders.delete(folder.resolve(SEGMENTS));
@@ -103,9 +108,11 @@ final class LmdbGroupStore implements GroupStore {
                         settings.segmentBytes(),
                         stateEnvironment.segments(),
                         meta.end());
+        cleanups.push(segments::close);
         checkJournal(segments.end());
         Journal journal =
                 journalOpener.open(folder.resolve(JOURNAL), settings.journal(), journalExecutor);
+        cleanups.push(journal::abandon);
         Progress progress =
                 new Progress(meta.end().index(), meta.end().position(), meta.trimmedPosition());
         this.state = new LmdbStateTable(stateEnvironment);
@@ -117,6 +124,7 @@ final class LmdbGroupStore implements GroupStore {
                         journal,
                         progress,
                         holes);
+        cleanups.push(sources.tail()::close);
         this.indexer =
                 new Indexer(progress, holes, state, queues, this::newQueue, settings.lmdbBytes());
         this.pacer = new Pacer(sources, settings.tailBytes(), settings.lmdbBytes());
@@ -188,9 +196,13 @@ final class LmdbGroupStore implements GroupStore {
             StateEnvironment state,
             StoreSettings settings,
             JournalOpener journalOpener) {
+        // A failed attempt is repeated in the same process, so it must leave nothing open.
+        Deque<Runnable> cleanups = new ArrayDeque<>();
         try {
-            return new LmdbGroupStore(group, folder, lock, state, settings, journalOpener);
+            return new LmdbGroupStore(
+                    group, folder, lock, state, settings, journalOpener, cleanups);
         } catch (RuntimeException failed) {
+            cleanups.forEach(Runnable::run);
             state.close();
             throw failed;
         }
@@ -294,6 +306,11 @@ final class LmdbGroupStore implements GroupStore {
                 flusher.isDiskFull());
     }
 
+    @Override
+    public boolean isSafeToReopen() {
+        return !sources.journal().hasFsyncFailed();
+    }
+
     /** Closing waits for it. */
     @Override
     public synchronized void snapshot(Path target) {
@@ -361,11 +378,14 @@ final class LmdbGroupStore implements GroupStore {
         journalExecutor.shutdown();
         awaitEnd(upkeepExecutor);
         awaitEnd(journalExecutor);
-        sources.journal().close();
-        sources.segments().close();
-        stateEnvironment.close();
-        sources.tail().close();
-        lock.close();
+        try {
+            sources.journal().close();
+        } finally {
+            sources.segments().close();
+            stateEnvironment.close();
+            sources.tail().close();
+            lock.close();
+        }
     }
 
     private void join() {

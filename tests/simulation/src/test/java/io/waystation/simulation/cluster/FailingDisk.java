@@ -69,6 +69,10 @@ final class FailingDisk implements GroupStoreProvider {
 
     private @Nullable Object call(
             Object whole, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
+        if (method.getName().equals("isSafeToReopen")) {
+            // The replica stays stopped until the test restarts it.
+            return false;
+        }
         boolean isStep =
                 method.getName().equals("put") || method.getName().equals("truncateSuffix");
         if (isStep

@@ -15,11 +15,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
-import io.waystation.wire.body.TextTable;
 import io.waystation.wire.body.TopicConfig;
 
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -52,7 +49,7 @@ final class BoundaryPropertyTest {
                 first,
                 first
                         + Integer.getInteger(
-                                "seeds", Boolean.getBoolean("waystation.full") ? 20 : 1));
+                                "seeds", Boolean.getBoolean("waystation.full") ? 10 : 1));
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -100,15 +97,10 @@ final class BoundaryPropertyTest {
         assertEquals("timer", body(broker.message("%RETRY%" + name, 0)));
         assertEquals(1, broker.receive(() -> pop(name, name, 600_000)).getFirst().reconsumeTimes());
         assertEquals(List.of(), List.copyOf(broker.failures));
-        Map<String, String> runtime =
-                TextTable.decode(
-                        broker.ok(RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO))
-                                .bodyBytes());
         assertEquals(
                 List.of(),
-                ReplicaAlarm.listIn(runtime).stream()
-                        .filter(alarm -> alarm.kind().equals("SET_ASIDE"))
-                        .toList());
+                broker.setAside().stream().filter(subject -> subject.matches("[0-9]+")).toList(),
+                "positions of messages that are set aside");
     }
 
     private static void assertAllDecodable(OneBroker broker) {

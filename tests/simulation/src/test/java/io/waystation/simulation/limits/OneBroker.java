@@ -14,6 +14,7 @@ import io.waystation.nameserver.LocalNameServer;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.access.AccessRules;
+import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.route.ClientZones;
@@ -23,7 +24,9 @@ import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.TextTable;
 import io.waystation.wire.message.StoredMessage;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingChannel;
@@ -176,6 +179,15 @@ final class OneBroker implements AutoCloseable {
     /** Waits for the message at an offset of queue 0. */
     StoredMessage message(String topic, long offset) {
         return receive(() -> Requests.pull("reader", topic, 0, offset)).getFirst();
+    }
+
+    /** The subjects of the alarms for items that are set aside. */
+    List<String> setAside() {
+        RemotingCommand runtime = ok(RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO));
+        return ReplicaAlarm.listIn(TextTable.decode(runtime.bodyBytes())).stream()
+                .filter(alarm -> alarm.kind().equals("SET_ASIDE"))
+                .map(ReplicaAlarm::subject)
+                .toList();
     }
 
     void await(String what, BooleanSupplier condition) {

@@ -10,6 +10,10 @@ import static io.waystation.simulation.limits.Requests.sendBack;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.client.ClientOptions;
+import io.waystation.client.PopConsumer;
+import io.waystation.client.PopOptions;
+import io.waystation.client.Waystation;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.message.StoredMessage;
@@ -20,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /** Single requests at a limit, which must neither stop the group nor block other messages. */
 final class PoisonInputTest {
@@ -81,5 +86,42 @@ final class PoisonInputTest {
         broker.expect(ResponseCode.INVALID_PARAMETER, committingPull("g".repeat(391), "T"));
         broker.ok(onQueue(RequestCode.UPDATE_CONSUMER_OFFSET, "g", "T", 0).add("commitOffset", 1));
         broker.ok(send("T", "second", ""));
+    }
+
+    @Test
+    void retriesAMessageWithAnyReconsumeCount() {
+        int offset = 0;
+        for (int times : new int[] {-5, Integer.MAX_VALUE - 1}) {
+            broker.ok(send("T", "body", "").add("reconsumeTimes", times));
+            broker.ok(
+                    sendBack("g", broker.message("T", offset), 0)
+                            .add("maxReconsumeTimes", Integer.MAX_VALUE));
+            assertEquals(times + 1, broker.message("%RETRY%g", offset++).reconsumeTimes());
+        }
+    }
+
+    @Test
+    void ownClientAcknowledgesARetryWithoutRoomForItsReceipt() {
+        broker.ok(send("Orders", "large", LARGE_PROPERTIES));
+        broker.ok(pop("g", "Orders", 1));
+        try (Waystation client = Waystation.connect(ClientOptions.of(broker.nameServer()));
+                PopConsumer consumer =
+                        client.popConsumer(PopOptions.group("g").subscribe("Orders"))) {
+            consumer.acknowledge(consumer.pop(1, OneBroker.TIMEOUT_MS).getFirst());
+        }
+        assertEquals(
+                1,
+                broker.ok(onQueue(RequestCode.QUERY_CONSUMER_OFFSET, "g", "%RETRY%g_Orders", 0))
+                        .requiredLong("offset"));
+    }
+
+    @Test
+    void raisesAnAlarmForAPopRetryThatCannotBeWritten() {
+        broker.ok(Requests.with(Requests.createTopic("%RETRY%g_T", 1, 1), "perm", 4));
+        broker.ok(send("T", "blocked", ""));
+        broker.ok(pop("g", "T", 1));
+        broker.await("the alarm", () -> broker.setAside().equals(List.of("g")));
+        broker.ok(send("T", "next", ""));
+        assertEquals("next", body(broker.receive(() -> pop("g", "T", 60_000)).getFirst()));
     }
 }

@@ -55,6 +55,7 @@ public final class Journal implements AutoCloseable {
     private final Truncation truncation;
     private final List<LiveFile> forcing = new ArrayList<>();
     private volatile @Nullable WaystationException broken;
+    private volatile boolean hasFsyncFailed;
     private boolean closed;
 
     private Journal(Opening opening) {
@@ -237,12 +238,20 @@ public final class Journal implements AutoCloseable {
     }
 
     /** A file can be recycled meanwhile, and closed: what it holds is needed no more then. */
-    private static void force(JournalFile file) throws IOException {
+    private void force(JournalFile file) throws IOException {
         try {
             file.force();
         } catch (ClosedChannelException recycled) {
             LOG.debug("{} was recycled before it was forced", file.path());
+        } catch (IOException e) {
+            hasFsyncFailed = true;
+            throw e;
         }
+    }
+
+    /** Returns whether an fsync of frames has failed. Does not block. */
+    public boolean hasFsyncFailed() {
+        return hasFsyncFailed;
     }
 
     /**
@@ -381,6 +390,16 @@ public final class Journal implements AutoCloseable {
             throw breakWith(Damage.failed("closing", folder, e));
         } finally {
             closeFiles();
+            unlockAll();
+        }
+    }
+
+    /** Closes the files without writing anything, as the end of the process would. */
+    public void abandon() {
+        lockAll();
+        try {
+            closeFiles();
+        } finally {
             unlockAll();
         }
     }
