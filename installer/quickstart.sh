@@ -7,7 +7,7 @@ usage() {
 Usage: installer/quickstart.sh [--exit]
 
 Builds a Waystation node, starts it with its defaults (name server and broker on this machine alone), sends and
-receives messages through it with the Apache RocketMQ client, and leaves it running until Ctrl-C.
+receives messages through it with the Apache RocketMQ client and with JMS, and leaves it running until Ctrl-C.
 
   --exit   stop the node at the end instead, and exit 0 if everything worked
 EOF
@@ -146,6 +146,12 @@ say "3. Sending and receiving with the Apache RocketMQ Java client"
   cat "$work/client.err" >&2
   fail "Sending or receiving failed; the node's log is $home/log/waystation.log"
 }
+
+say "   ... and with JMS (see docs/jms.md)"
+provider=(installer/target/waystation/clients/waystation-jms-javax-*.jar)
+"$jdk/bin/java" -cp "installer/quickstart/target/classes:${provider[0]}:installer/quickstart/target/lib/*" \
+  io.waystation.quickstart.JmsExample "waystation://$address" ||
+  fail "Sending or receiving with JMS failed; the node's log is $home/log/waystation.log"
 
 say "4. Your own client: any RocketMQ client (remoting protocol), for example in Java"
 cat << EOF

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-quickstart</artifactId>
   <name>Waystation quick start</name>
-  <description>What installer/quickstart.sh sends and receives with: an unmodified RocketMQ client. Not part of the appliance</description>
+  <description>What installer/quickstart.sh sends and receives with: an unmodified RocketMQ client and the JMS API. Not part of the appliance</description>
 
   <properties>
     <!-- The client's own, not the appliance's. -->
@@ -40,6 +40,11 @@
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client</artifactId>
       <version>${rocketmq.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>javax.jms</groupId>
+      <artifactId>javax.jms-api</artifactId>
+      <version>${javax.jms.version}</version>
     </dependency>
   </dependencies>
 
