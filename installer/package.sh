@@ -90,7 +90,7 @@ stage_tree() {
   # Such a node may also have written its cluster secret to etc/.
   rm -r "${tree:?}/etc"
   cp -r "$project/appliance-config/etc" "$tree/etc"
-  cp -r "$project/docs/." "$tree/docs"
+  cp -r "$project/docs/." "$project/appliance-config/monitoring" "$tree/docs"
   echo "$version" > "$tree/VERSION"
 }
 

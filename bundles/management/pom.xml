@@ -41,6 +41,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>1.17.0</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -91,7 +97,9 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeGroupIds>org.eclipse.angus,jakarta.mail,jakarta.activation</includeGroupIds>
+              <includeGroupIds>org.eclipse.angus,jakarta.mail,jakarta.activation,io.micrometer,io.prometheus,org.hdrhistogram</includeGroupIds>
+              <!-- Only the text format is served. -->
+              <excludeArtifactIds>prometheus-metrics-exposition-formats</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>

@@ -1,5 +1,6 @@
 package io.waystation.webapp;
 
+import io.waystation.management.ApiToken;
 import io.waystation.management.BackupRun;
 import io.waystation.management.Backups;
 import io.waystation.management.ClusterSettings;
@@ -12,6 +13,7 @@ import io.waystation.management.Node;
 import io.waystation.management.Operator;
 import io.waystation.management.Period;
 import io.waystation.management.Republished;
+import io.waystation.management.Role;
 import io.waystation.management.Setting;
 import io.waystation.management.Topic;
 import io.waystation.webapp.api.JsonBody;
@@ -224,6 +226,11 @@ final class ApiServlet extends HttpServlet {
             case "POST access-control" ->
                     ClientUsersApi.control(
                             operator(request).clientUsers(), body(request).flag("on"));
+            case "GET tokens" -> operator(request).apiTokens().list();
+            case "POST tokens" -> createToken(operator(request), body(request));
+            case "DELETE tokens/{name}" ->
+                    nothing(() -> operator(request).apiTokens().revoke(name));
+            case "GET diagnostics" -> diagnostics(operator(request));
             case "GET plugins" -> operator(request).plugins().list();
             case "GET audit" -> operator(request).audit().list("", Long.MAX_VALUE, 0, 100);
             default -> throw new ManagementException(Reason.NOT_FOUND, "the API has no such path");
@@ -333,8 +340,22 @@ final class ApiServlet extends HttpServlet {
                         : management.signIn(body.text("name"), body.text("password"), from));
     }
 
-    private Operator operator(HttpServletRequest request) {
-        return tokens.operator(token(request));
+    /** Authenticates a request by the token of a session or by an API token. */
+    Operator operator(HttpServletRequest request) {
+        String token = token(request);
+        return token.startsWith(ApiToken.PREFIX)
+                ? management.authenticate(token, request.getRemoteAddr())
+                : tokens.operator(token);
+    }
+
+    private static Map<String, String> createToken(Operator operator, JsonBody body) {
+        body.allowOnly("name", "role");
+        Role role = choice(Role.values(), body.text("role", "viewer"));
+        return Map.of("token", operator.apiTokens().create(body.text("name"), role));
+    }
+
+    private static Map<String, String> diagnostics(Operator operator) {
+        return Map.of("threads", operator.diagnosis().threads(), "metrics", operator.metrics());
     }
 
     private static String token(HttpServletRequest request) {

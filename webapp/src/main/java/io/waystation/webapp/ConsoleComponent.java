@@ -63,6 +63,8 @@ public final class ConsoleComponent {
 
         boolean console_insecure() default false;
 
+        boolean metrics_openToLoopback() default true;
+
         /** Relative to the node's home; empty: the node makes its own. */
         String console_tls_keystore() default "";
 
@@ -105,7 +107,7 @@ public final class ConsoleComponent {
                                         url,
                                         "waystation.note",
                                         address.note(key))));
-        starter = new Thread(() -> start(url, key, settings.node_roles()), "console-start");
+        starter = new Thread(() -> start(url, key, settings), "console-start");
         starter.setDaemon(true);
         starter.start();
     }
@@ -144,9 +146,9 @@ public final class ConsoleComponent {
         }
     }
 
-    private void start(String url, @Nullable ServerKey key, String[] roles) {
+    private void start(String url, @Nullable ServerKey key, Settings settings) {
         try {
-            awaitOthers(roles);
+            awaitOthers(settings.node_roles());
             Management service = context.getService(management);
             if (service == null) {
                 LOG.error("The console does not start: its service has gone");
@@ -154,7 +156,8 @@ public final class ConsoleComponent {
             }
             service.certificateUntil(
                     key == null ? 0 : key.certificate().getNotAfter().toInstant().toEpochMilli());
-            ConsoleServer started = ConsoleServer.start(port, service, key);
+            ConsoleServer started =
+                    ConsoleServer.start(port, service, key, settings.metrics_openToLoopback());
             if (keep(started)) {
                 LOG.info("Console at {}", url);
                 if (service.needsSetUp()) {

@@ -11,6 +11,7 @@ import com.vaadin.flow.server.startup.RouteRegistryInitializer;
 import com.vaadin.flow.server.startup.VaadinAppShellInitializer;
 
 import io.waystation.management.Management;
+import io.waystation.webapp.api.MonitoringServlet;
 
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.ServletContainerInitializer;
@@ -67,9 +68,13 @@ final class ConsoleServer {
      * loader.
      *
      * @param key of HTTPS; null: plain HTTP
+     * @param areMetricsOpen whether direct loopback requests for metrics need no token
      */
     static ConsoleServer start(
-            ServerSocketChannel port, Management management, @Nullable ServerKey key)
+            ServerSocketChannel port,
+            Management management,
+            @Nullable ServerKey key,
+            boolean areMetricsOpen)
             throws Exception {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
@@ -84,7 +89,10 @@ final class ConsoleServer {
                     key == null ? plain(server) : secure(server, port.socket().getLocalPort(), key);
             connector.open(port);
             server.addConnector(connector);
-            server.setHandler(handler(application(management, ticker, key != null), key != null));
+            server.setHandler(
+                    handler(
+                            application(management, ticker, key != null, areMetricsOpen),
+                            key != null));
             server.setStopTimeout(STOP_MS_MAX);
             server.start();
             return new ConsoleServer(server, ticker);
@@ -125,7 +133,7 @@ final class ConsoleServer {
     }
 
     private static ServletContextHandler application(
-            Management management, Ticker ticker, boolean isSecure) {
+            Management management, Ticker ticker, boolean isSecure, boolean areMetricsOpen) {
         ServletContextHandler context =
                 new ServletContextHandler("/", ServletContextHandler.SESSIONS);
         context.setClassLoader(ConsoleServer.class.getClassLoader());
@@ -149,7 +157,13 @@ final class ConsoleServer {
         JakartaWebSocketServletContainerInitializer.configure(context, null);
         context.addEventListener(new JSR356WebsocketInitializer());
         context.addFilter(new SecurityHeaders(), "/*", EnumSet.of(DispatcherType.REQUEST));
-        context.addServlet(new ServletHolder(new ApiServlet(management)), "/api/v1/*");
+        ApiServlet api = new ApiServlet(management);
+        context.addServlet(new ServletHolder(api), "/api/v1/*");
+        ServletHolder monitoring =
+                new ServletHolder(
+                        new MonitoringServlet(
+                                management.monitoring(), api::operator, areMetricsOpen));
+        MonitoringServlet.PATHS.forEach(path -> context.addServlet(monitoring, path));
         context.addServlet(console(), "/*");
         return context;
     }

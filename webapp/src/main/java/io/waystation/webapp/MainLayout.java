@@ -68,6 +68,7 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
             views.addItem(
                     new SideNavItem(getTranslation("clientUsers.title"), ClientUsersView.class));
             views.addItem(new SideNavItem(getTranslation("sessions.title"), SessionsView.class));
+            views.addItem(new SideNavItem(getTranslation("tokens.title"), ApiTokensView.class));
             views.addItem(new SideNavItem(getTranslation("audit.title"), AuditView.class));
             views.addItem(new SideNavItem(getTranslation("settings.title"), SettingsView.class));
         }

@@ -32,12 +32,12 @@ public final class UsersView extends ConsoleView {
         add(grid);
     }
 
-    private Select<Role> roles(Role chosen) {
+    static Select<Role> roles(ConsoleView view, Role chosen) {
         Select<Role> roles = new Select<>();
         roles.setId("user-role");
-        roles.setLabel(getTranslation("users.role"));
+        roles.setLabel(view.getTranslation("users.role"));
         roles.setItems(Role.values());
-        roles.setItemLabelGenerator(role -> getTranslation("role." + role));
+        roles.setItemLabelGenerator(role -> view.getTranslation("role." + role));
         roles.setValue(chosen);
         return roles;
     }
@@ -47,7 +47,7 @@ public final class UsersView extends ConsoleView {
         name.setId("user-name");
         PasswordField password = new PasswordField(getTranslation("login.password"));
         password.setId("user-password");
-        Select<Role> role = roles(Role.VIEWER);
+        Select<Role> role = roles(this, Role.VIEWER);
         new Form(this, getTranslation("button.add-user"))
                 .with(name, password, role)
                 .open(
@@ -62,7 +62,7 @@ public final class UsersView extends ConsoleView {
     }
 
     private void changeRole(User user) {
-        Select<Role> role = roles(user.role());
+        Select<Role> role = roles(this, user.role());
         new Form(this, user.name())
                 .with(role)
                 .open("button.save", () -> operator().users().changeRole(user, role.getValue()));

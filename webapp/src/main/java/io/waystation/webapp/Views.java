@@ -24,6 +24,7 @@ final class Views {
         UsersView.class,
         ClientUsersView.class,
         SessionsView.class,
+        ApiTokensView.class,
         AccountView.class,
         AuditView.class,
         SettingsView.class

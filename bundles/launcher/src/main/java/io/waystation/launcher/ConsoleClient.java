@@ -91,6 +91,13 @@ final class ConsoleClient implements AutoCloseable {
         return client;
     }
 
+    /** Uses a long-lived API token instead of signing in. */
+    static ConsoleClient withToken(String url, String token, Duration limit) {
+        ConsoleClient client = new ConsoleClient(url, limit, HttpClient.newBuilder());
+        client.token = token.strip();
+        return client;
+    }
+
     /** Beside those that Java trusts: the console may have been given another one since. */
     private static SSLContext trusting(Path certificate) throws IOException {
         Path authorities = Path.of(System.getProperty("java.home"), "lib/security/cacerts");

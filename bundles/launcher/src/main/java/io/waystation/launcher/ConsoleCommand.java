@@ -26,12 +26,13 @@ import java.util.concurrent.Callable;
 abstract class ConsoleCommand implements Callable<Integer> {
 
     private static final String PASSWORD = "WAYSTATION_PASSWORD";
+    private static final String TOKEN = "WAYSTATION_TOKEN";
 
     @Option(
             names = "--console",
             paramLabel = "URL",
             description = {
-                "Address of a node's console, with --user.",
+                "Address of a node's console, with --user or an API token in $" + TOKEN + ".",
                 "Not given: the node that runs on --home, as its own user: an operator."
             })
     private @Nullable String console;
@@ -75,6 +76,10 @@ abstract class ConsoleCommand implements Callable<Integer> {
         if (console == null && user == null) {
             Main main = (Main) spec().root().userObject();
             return ConsoleClient.local(main.home(Installation.find()), limit);
+        }
+        String token = System.getenv(TOKEN);
+        if (console != null && user == null && token != null) {
+            return ConsoleClient.withToken(console, token, limit);
         }
         if (console == null || user == null) {
             throw new ParameterException(spec().commandLine(), "--console and --user go together");

@@ -165,7 +165,15 @@ final class DeclaredSettings {
                             "false",
                             ComponentPid.CONSOLE,
                             "Whether the console speaks plain HTTP to other machines: for a trusted"
-                                    + " network, or behind a proxy that speaks HTTPS."));
+                                    + " network, or behind a proxy that speaks HTTPS."),
+                    new Setting(
+                            "metrics.openToLoopback",
+                            new ValueType.Flag(),
+                            "true",
+                            ComponentPid.CONSOLE,
+                            "Whether direct requests from this machine may read /metrics without a"
+                                    + " token. Set it to false behind a local proxy that adds no"
+                                    + " forwarding header."));
 
     private static final List<Setting> BROKER =
             List.of(

@@ -48,6 +48,8 @@ import java.util.Objects;
             SetupCommand.class,
             JoinCommand.class,
             SetupCodeCommand.class,
+            TokenCommand.class,
+            SupportBundleCommand.class,
             LocalClusterCommand.class,
             DrillCommand.class,
             VersionCommand.class,

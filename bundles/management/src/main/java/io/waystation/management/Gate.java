@@ -97,6 +97,7 @@ final class Gate {
         }
         return account(session)
                 .map(Account::role)
+                .or(session::tokenRole)
                 .orElseThrow(
                         () ->
                                 new ManagementException(

@@ -2,6 +2,7 @@ package io.waystation.management;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.notification.RelayTrust;
 
 import jakarta.mail.Message;
 import jakarta.mail.MessagingException;
@@ -13,6 +14,7 @@ import jakarta.mail.internet.MimeMessage;
 
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
@@ -28,8 +30,9 @@ import java.util.stream.Collectors;
  *
  * @param uri of smtp or smtps
  * @param user empty: the server does not ask
+ * @param trust see {@link RelayTrust#of}; empty: the Java runtime's certificate authorities
  */
-record MailServer(URI uri, String user, String password, String from, String to)
+record MailServer(URI uri, String user, String password, String from, String to, String trust)
         implements AlarmReceiver {
 
     static final List<String> SCHEMES = List.of("smtp", "smtps");
@@ -49,7 +52,8 @@ record MailServer(URI uri, String user, String password, String from, String to)
                         Setting.MAIL_USER.in(settings),
                         Setting.MAIL_PASSWORD.in(settings),
                         Setting.MAIL_FROM.in(settings),
-                        to));
+                        to,
+                        Setting.MAIL_TRUST.in(settings)));
     }
 
     /**
@@ -86,12 +90,25 @@ record MailServer(URI uri, String user, String password, String from, String to)
                 Message message = message(session, facts);
                 transport.sendMessage(message, message.getAllRecipients());
             }
-        } catch (MessagingException e) {
+        } catch (MessagingException | IllegalArgumentException e) {
             throw new ManagementException(
-                    Reason.FAILED, uri.getHost() + " takes no mail: " + e.getMessage(), e);
+                    Reason.FAILED,
+                    "Failed to send mail through " + uri.getHost() + ": " + describe(e),
+                    e);
         } finally {
             thread.setContextClassLoader(before);
         }
+    }
+
+    private static String describe(Exception error) {
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                return "the certificate is not trusted; check the setting MAIL_TRUST ("
+                        + cause.getMessage()
+                        + ")";
+            }
+        }
+        return String.valueOf(error.getMessage());
     }
 
     private Properties options() {
@@ -104,6 +121,15 @@ record MailServer(URI uri, String user, String password, String from, String to)
         options.put(prefix + ".ssl.checkserveridentity", "true");
         for (String wait : List.of("connectiontimeout", "timeout", "writetimeout")) {
             options.put(prefix + "." + wait, WAIT_MS_MAX);
+        }
+        if (!trust.isEmpty()) {
+            RelayTrust relay = RelayTrust.of(trust);
+            options.put(prefix + ".ssl.socketFactory", relay.sockets());
+            options.put(
+                    prefix + ".ssl.checkserveridentity", Boolean.toString(relay.checksHostName()));
+            // Neither plain text nor the default authorities may replace the configured trust.
+            options.put(prefix + ".starttls.required", "true");
+            options.put(prefix + ".socketFactory.fallback", "false");
         }
         return options;
     }

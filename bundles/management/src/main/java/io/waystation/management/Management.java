@@ -19,12 +19,12 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The service: signing in, and through {@link Operator} everything else. It is made when somebody
@@ -37,7 +37,7 @@ import java.util.TreeMap;
 public final class Management {
 
     private static final Logger LOG = LoggerFactory.getLogger(Management.class);
-    private static final String NAME_SERVERS = "(waystation.role=nameserver)";
+
     private static final String SET_UP = "SET_UP";
     private static final String SIGN_IN = "SIGN_IN";
 
@@ -130,6 +130,10 @@ public final class Management {
                         backups,
                         history,
                         alarms,
+                        new Monitoring(
+                                settings.node_id(),
+                                () -> areRolesRunning(settings, context),
+                                clock),
                         new PluginPanels(context, ConsolePanel.ANSWER_MS_MAX),
                         context,
                         data);
@@ -149,6 +153,7 @@ public final class Management {
                                 shared::isFirst,
                                 this::spreadMasters,
                                 Thread::startVirtualThread),
+                        parts.monitoring(),
                         clock);
         sampler.start();
         shared.follow(
@@ -231,21 +236,46 @@ public final class Management {
         if (settings.nameserver_list().length > 0) {
             return String.join(";", settings.nameserver_list());
         }
+        return services(context, "nameserver").stream()
+                .map(reference -> String.valueOf(reference.getProperty("waystation.endpoint")))
+                .findFirst()
+                .orElse("");
+    }
+
+    private static boolean areRolesRunning(Settings settings, BundleContext context) {
+        return Stream.of(settings.node_roles())
+                .noneMatch(role -> services(context, role).isEmpty());
+    }
+
+    /** A role registers such a service for as long as it is ready. */
+    private static List<ServiceReference<?>> services(BundleContext context, String role) {
         try {
-            Collection<ServiceReference<?>> own = references(context);
-            return own.stream()
-                    .map(reference -> String.valueOf(reference.getProperty("waystation.endpoint")))
-                    .findFirst()
-                    .orElse("");
+            ServiceReference<?>[] found =
+                    context.getAllServiceReferences(null, "(waystation.role=" + role + ")");
+            return found == null ? List.of() : List.of(found);
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private static Collection<ServiceReference<?>> references(BundleContext context)
-            throws InvalidSyntaxException {
-        ServiceReference<?>[] found = context.getAllServiceReferences(null, NAME_SERVERS);
-        return found == null ? List.of() : List.of(found);
+    /** Returns this node's metrics and readiness, without a permission check. */
+    public Monitoring monitoring() {
+        return parts.monitoring();
+    }
+
+    /**
+     * Returns an operator for one request with an API token.
+     *
+     * @param from the client's address
+     * @throws ManagementException NOT_SIGNED_IN if the token is unknown or revoked
+     */
+    public Operator authenticate(String secret, String from) {
+        Optional<ApiToken> token = new ApiTokenStore(shared.keyValues()).find(secret);
+        if (token.isEmpty()) {
+            throw new ManagementException(
+                    Reason.NOT_SIGNED_IN, "The API token is unknown or revoked");
+        }
+        return new Operator(Session.ofToken(token.get(), from, System.currentTimeMillis()), parts);
     }
 
     /** Whether there is no account yet, so that the first one can be made with the set-up code. */
@@ -356,6 +386,7 @@ public final class Management {
         backups.close();
         cluster.close();
         sampler.close();
+        parts.monitoring().close();
         shared.close();
         history.close();
     }

@@ -35,6 +35,8 @@ public final class Operator {
     private final Messages messages;
     private final Plugins plugins;
     private final Users users;
+    private final ApiTokens apiTokens;
+    private final Monitoring monitoring;
     private final ClientUsers clientUsers;
     private final Sessions sessions;
     private final SessionRegistry registry;
@@ -76,6 +78,8 @@ public final class Operator {
         plugins = new Plugins(this, parts.container(), parts.pluginFolder(), parts.panels());
         accounts = parts.accounts();
         users = new Users(this, accounts);
+        apiTokens = new ApiTokens(this, new ApiTokenStore(parts.shared()));
+        monitoring = parts.monitoring();
         clientUsers = new ClientUsers(this, parts.shared(), parts.access(), reader);
         registry = parts.sessions();
         ticket = parts.ticket();
@@ -104,6 +108,7 @@ public final class Operator {
             BackupRuns backups,
             HistoryStore history,
             AlarmBoard alarms,
+            Monitoring monitoring,
             PluginPanels panels,
             BundleContext container,
             Path data) {
@@ -211,6 +216,15 @@ public final class Operator {
 
     public Plugins plugins() {
         return plugins;
+    }
+
+    public ApiTokens apiTokens() {
+        return apiTokens;
+    }
+
+    /** Returns this node's metrics in the Prometheus text format. */
+    public String metrics() {
+        return read(Action.SEE_CLUSTER, monitoring::scrape);
     }
 
     public Users users() {

@@ -40,12 +40,15 @@ final class Sampler implements AutoCloseable {
     private final KeyValueCopy settings;
     private final List<Notifier> notifiers;
     private final MasterSpread masters;
+    private final Monitoring monitoring;
     private final InstantSource clock;
     private final Measurements measurements = new Measurements();
     private final Map<Series, Double> backlogs = new HashMap<>();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(
                     task -> Thread.ofPlatform().daemon().name("history").unstarted(task));
+    private List<BrokerGroup> groups = List.of();
+    private int unmeasuredGroups;
     private long backlogsMs;
     private long sampledMs;
 
@@ -57,6 +60,7 @@ final class Sampler implements AutoCloseable {
             KeyValueCopy settings,
             List<Notifier> notifiers,
             MasterSpread masters,
+            Monitoring monitoring,
             InstantSource clock) {
         this.cluster = cluster;
         this.reader = reader;
@@ -65,6 +69,7 @@ final class Sampler implements AutoCloseable {
         this.settings = settings;
         this.notifiers = notifiers;
         this.masters = masters;
+        this.monitoring = monitoring;
         this.clock = clock;
     }
 
@@ -104,13 +109,22 @@ final class Sampler implements AutoCloseable {
             said = reader.ask();
         } catch (WaystationException e) {
             tell(nowMs, Map.of(new Cause(Kind.NO_NAME_SERVER, ""), 0L));
+            groups = List.of();
+            publish(nowMs, Map.of());
             return;
         }
         Map<Series, Double> values = measurements.take(nowMs, said);
         values.putAll(backlogs);
         board.collect(nowMs, said);
         tell(nowMs, find(nowMs, said, values));
+        publish(nowMs, said);
         store.add(nowMs, values);
+    }
+
+    private void publish(long nowMs, Map<String, List<ReplicaFacts>> said) {
+        monitoring.update(
+                new Monitoring.Sample(
+                        nowMs, groups, said, Map.copyOf(backlogs), unmeasuredGroups, board.list()));
     }
 
     private void tell(long nowMs, Map<Cause, Long> found) {
@@ -122,7 +136,6 @@ final class Sampler implements AutoCloseable {
     private Map<Cause, Long> find(
             long nowMs, Map<String, List<ReplicaFacts>> said, Map<Series, Double> values) {
         Map<Cause, Long> found = new HashMap<>();
-        List<BrokerGroup> groups;
         try {
             groups = reader.groups(said);
             masters.look(nowMs, groups);
@@ -139,7 +152,9 @@ final class Sampler implements AutoCloseable {
     private void readBacklogs() {
         Admin admin = cluster.admin();
         Map<Series, Double> read = new HashMap<>();
-        for (ConsumerGroup group : cluster.groups().stream().limit(CONSUMER_GROUPS_MAX).toList()) {
+        List<ConsumerGroup> all = cluster.groups();
+        unmeasuredGroups = Math.max(0, all.size() - CONSUMER_GROUPS_MAX);
+        for (ConsumerGroup group : all.stream().limit(CONSUMER_GROUPS_MAX).toList()) {
             var queues = admin.progress(group.name()).values();
             if (!queues.isEmpty()) {
                 read.put(

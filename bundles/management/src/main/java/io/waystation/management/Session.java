@@ -1,5 +1,9 @@
 package io.waystation.management;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+
 /** Somebody who has signed in. Any thread. */
 final class Session {
 
@@ -12,6 +16,7 @@ final class Session {
     private final String who;
     private final String from;
     private final long sinceMs;
+    private final @Nullable Role tokenRole;
     private volatile long secretsVersion;
     private volatile long usedMs;
     private volatile boolean ended;
@@ -20,10 +25,17 @@ final class Session {
      * @param from the address from which they came
      */
     Session(String id, Account account, String from, long nowMs) {
-        this(id, account.name(), account.secretsVersion(), from, nowMs);
+        this(id, account.name(), account.secretsVersion(), from, nowMs, null);
     }
 
-    private Session(String id, String who, long secretsVersion, String from, long nowMs) {
+    private Session(
+            String id,
+            String who,
+            long secretsVersion,
+            String from,
+            long nowMs,
+            @Nullable Role tokenRole) {
+        this.tokenRole = tokenRole;
         this.id = id;
         this.who = who;
         this.from = from;
@@ -34,7 +46,17 @@ final class Session {
 
     /** Of whoever has shown to be the node's own user. */
     static Session local(String id, String from, long nowMs) {
-        return new Session(id, LOCAL_USER, LOCAL_VERSION, from, nowMs);
+        return new Session(id, LOCAL_USER, LOCAL_VERSION, from, nowMs, null);
+    }
+
+    /** Lasts for one request. No account's name contains a colon. */
+    static Session ofToken(ApiToken token, String from, long nowMs) {
+        return new Session("", "token:" + token.name(), 0, from, nowMs, token.role());
+    }
+
+    /** Empty unless the session is that of an API token. */
+    Optional<Role> tokenRole() {
+        return Optional.ofNullable(tokenRole);
     }
 
     boolean isLocal() {

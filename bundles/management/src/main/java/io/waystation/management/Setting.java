@@ -2,6 +2,8 @@ package io.waystation.management;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.notification.RelayTrust;
+import io.waystation.management.notification.WebHookFormat;
 
 /** What is set once for the consoles of all nodes. Their texts are checked when they are set. */
 public enum Setting {
@@ -17,8 +19,14 @@ public enum Setting {
     SPREAD_SECONDS("300", 0, 1_000_000),
     /** Address that is told of alarms by HTTP; empty: none. */
     WEB_HOOK(Kind.ADDRESS),
+    /** Name of a {@link WebHookFormat}; empty: chosen by the webhook's host. */
+    WEB_HOOK_FORMAT(Kind.TEXT),
+    /** Signing secret of a DingTalk or Feishu robot. */
+    WEB_HOOK_SECRET(Kind.SECRET),
     /** {@code smtp://host:port}, or smtps; empty: no mail is sent. */
     MAIL_SERVER(Kind.ADDRESS),
+    /** The mail server's own certificate; see {@link RelayTrust#of}. */
+    MAIL_TRUST(Kind.TEXT),
     /** Empty: the mail server asks nobody who they are. */
     MAIL_USER(Kind.TEXT),
     MAIL_PASSWORD(Kind.SECRET),
@@ -108,7 +116,9 @@ public enum Setting {
             case WEB_HOOK -> ServerAddress.of(text, WebHook.SCHEMES);
             case MAIL_SERVER -> ServerAddress.of(text, MailServer.SCHEMES);
             case MAIL_FROM, MAIL_TO -> MailServer.people(text);
-            case MAIL_USER, MAIL_PASSWORD -> {}
+            case WEB_HOOK_FORMAT -> WebHookFormat.named(text);
+            case MAIL_TRUST -> RelayTrust.of(text);
+            case MAIL_USER, MAIL_PASSWORD, WEB_HOOK_SECRET -> {}
         }
     }
 

@@ -5,36 +5,51 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.notification.WebHookFormat;
 
-import java.io.IOException;
+import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
- * Somebody else's web server that is told of alarms. Any thread; waits for the answer.
+ * Posts alarms to a chat service or another web server. Thread-safe; blocks until the response.
  *
- * @param uri of http or https
+ * @param uri http or https; its path and query may be secret
+ * @param secret signs requests where the format supports it; empty for none
  */
-record WebHook(URI uri) implements AlarmReceiver {
+record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmReceiver {
 
     static final List<String> SCHEMES = List.of("https", "http");
 
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final int TIMEOUT_SECONDS = 10;
     private static final int STATUSES_OF_A_KIND = 100;
     private static final int SUCCESS = 2;
+    private static final int RESPONSE_BYTES_MAX = 4_096;
+    private static final int QUOTED_CHARS_MAX = 300;
 
     /** Nobody, while there is no address. */
     static Optional<AlarmReceiver> in(KeyValues settings) {
         String address = Setting.WEB_HOOK.in(settings);
-        return address.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new WebHook(ServerAddress.of(address, SCHEMES)));
+        if (address.isEmpty()) {
+            return Optional.empty();
+        }
+        URI uri = ServerAddress.of(address, SCHEMES);
+        String name = Setting.WEB_HOOK_FORMAT.in(settings);
+        WebHookFormat format =
+                name.isEmpty() ? WebHookFormat.ofHost(uri.getHost()) : WebHookFormat.named(name);
+        return Optional.of(new WebHook(uri, format, Setting.WEB_HOOK_SECRET.in(settings)));
     }
 
     private String host() {
@@ -42,30 +57,58 @@ record WebHook(URI uri) implements AlarmReceiver {
     }
 
     /**
-     * Sends a JSON object. Chat programs show its {@code text}.
+     * Posts the alarm.
      *
-     * @throws ManagementException FAILED when it was not taken
+     * @throws ManagementException FAILED if the status or the body of the response reports an error
      */
     @Override
     public void tell(Map<String, ?> facts) {
-        // It is needed so seldom that it keeps no threads meanwhile.
-        try (HttpClient client = HttpClient.newBuilder().connectTimeout(ANSWER_MAX).build()) {
-            HttpRequest request =
-                    HttpRequest.newBuilder(uri)
-                            .timeout(ANSWER_MAX)
-                            .header("Content-Type", "application/json")
-                            .POST(HttpRequest.BodyPublishers.ofByteArray(json(facts)))
-                            .build();
-            int status = client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
-            if (status / STATUSES_OF_A_KIND != SUCCESS) {
-                throw new ManagementException(
-                        Reason.FAILED, host() + " answers with status " + status);
-            }
-        } catch (IOException e) {
-            throw new ManagementException(Reason.FAILED, host() + " does not answer: " + e, e);
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        int status = post(format.request(uri, secret, facts, Instant.now()), body);
+        if (status / STATUSES_OF_A_KIND != SUCCESS) {
+            throw new ManagementException(
+                    Reason.FAILED, host() + " responded with status " + status);
+        }
+        String response = body.toString(StandardCharsets.UTF_8);
+        if (!format.isDelivered(response)) {
+            String quoted = response.substring(0, Math.min(response.length(), QUOTED_CHARS_MAX));
+            throw new ManagementException(
+                    Reason.FAILED,
+                    host() + " rejected the notification (format " + format + "): " + quoted);
+        }
+    }
+
+    /** Returns the status, and keeps the beginning of the response's body. */
+    private int post(WebHookFormat.Request message, ByteArrayOutputStream body) {
+        HttpRequest request =
+                HttpRequest.newBuilder(message.uri())
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(json(message.body())))
+                        .build();
+        Consumer<byte[]> keep =
+                bytes ->
+                        body.write(
+                                bytes, 0, Math.min(bytes.length, RESPONSE_BYTES_MAX - body.size()));
+        // Alarms are rare, so no client and no threads are kept between them.
+        HttpClient client = HttpClient.newHttpClient();
+        try {
+            // A timeout on the request would not cover a body that never ends.
+            return client.sendAsync(
+                            request,
+                            HttpResponse.BodyHandlers.ofByteArrayConsumer(
+                                    part -> part.ifPresent(keep)))
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .statusCode();
+        } catch (ExecutionException | TimeoutException e) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    host() + " did not respond: " + Objects.requireNonNullElse(e.getCause(), e),
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ManagementException(Reason.FAILED, "Interrupted", e);
+        } finally {
+            client.shutdownNow();
         }
     }
 
@@ -75,5 +118,11 @@ record WebHook(URI uri) implements AlarmReceiver {
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(e);
         }
+    }
+
+    /** Omits the secrets. */
+    @Override
+    public String toString() {
+        return format + " at " + host();
     }
 }

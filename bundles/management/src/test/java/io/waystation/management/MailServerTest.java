@@ -35,7 +35,7 @@ final class MailServerTest {
 
     private MailServer as(String user) {
         URI uri = URI.create("smtp://127.0.0.1:" + server.getSmtp().getPort());
-        return new MailServer(uri, user, "secret", "", "ops@example.org, night@example.org");
+        return new MailServer(uri, user, "secret", "", "ops@example.org, night@example.org", "");
     }
 
     @Test

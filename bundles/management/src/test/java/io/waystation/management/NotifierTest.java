@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.waystation.management.Alarm.Cause;
 import io.waystation.management.Alarm.Kind;
+import io.waystation.management.notification.WebHookFormat;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.junit.jupiter.api.AfterEach;
@@ -48,7 +49,11 @@ final class NotifierTest {
         server.createContext("/", this::answer);
         server.start();
         URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/a");
-        notifier = new Notifier("n7", () -> Optional.of(new WebHook(address)), this::isTeller);
+        notifier =
+                new Notifier(
+                        "n7",
+                        () -> Optional.of(new WebHook(address, WebHookFormat.GENERIC, "")),
+                        this::isTeller);
     }
 
     @AfterEach

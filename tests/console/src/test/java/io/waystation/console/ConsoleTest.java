@@ -286,6 +286,26 @@ final class ConsoleTest {
     }
 
     @Test
+    @Order(8)
+    @CarriesOut(
+            view = "API tokens",
+            value = {Action.SEE_API_TOKENS, Action.CREATE_API_TOKEN, Action.REVOKE_API_TOKEN})
+    void createsAndRevokesAnApiToken() {
+        browser.go("/tokens");
+        browser.click("#create-token");
+        browser.type("#token-name", "scraper");
+        browser.click("#submit");
+        assertTrue(browser.areaText("#token-secret").startsWith("wst_"));
+        browser.click("#submit");
+        browser.seeGone("#token-secret");
+
+        browser.clickCell("#tokens", "scraper");
+        browser.click("#revoke-token");
+        browser.click("#confirm");
+        browser.seeTextGone("#tokens", "scraper");
+    }
+
+    @Test
     @Order(9)
     @CarriesOut(view = "My account", value = Action.CHANGE_PASSWORD)
     @CarriesOut(

@@ -71,6 +71,7 @@ final class RuntimeProcessor {
         Traffic traffic = context.traffic();
         Traffic.Days days = traffic.days();
         table.put("bootTimestamp", Long.toString(startedMs));
+        table.put("waystation.sendLatencyUs", traffic.sendLatencies().encode());
         table.put("putTps", rates(traffic.in()));
         table.put("getFoundTps", rates(traffic.out()));
         table.put("getTransferredTps", rates(traffic.out()));

@@ -1,5 +1,6 @@
 package io.waystation.broker.client;
 
+import io.waystation.broker.stats.LatencyHistogram;
 import io.waystation.spi.env.NodeClock;
 
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ final class Traffic {
     private final Series in = new Series();
     private final Series out = new Series();
     private final Series waitedUs = new Series();
+    private final LatencyHistogram sendLatencies = new LatencyHistogram();
     private final Map<String, Series> inByTopic = new ConcurrentHashMap<>();
     private final Map<String, Series> outByReader = new ConcurrentHashMap<>();
     private volatile Days days;
@@ -53,6 +55,7 @@ final class Traffic {
      */
     void stored(String topic, int messages, long waitedNs) {
         in.add(messages);
+        sendLatencies.record(waitedNs);
         waitedUs.add(TimeUnit.NANOSECONDS.toMicros(waitedNs) * messages);
         count(inByTopic, topic, messages);
     }
@@ -97,6 +100,10 @@ final class Traffic {
     /** By zones of clients. */
     ZoneTraffic zones() {
         return zones;
+    }
+
+    LatencyHistogram sendLatencies() {
+        return sendLatencies;
     }
 
     Days days() {

@@ -1,0 +1,54 @@
+# Prometheus alert rules. They expect the job "waystation"; with several clusters, add a "cluster" label to the targets.
+groups:
+  - name: waystation
+    rules:
+      - alert: WaystationNodeDown
+        expr: up{job="waystation"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} cannot be scraped."}
+      - alert: WaystationNodeNotReady
+        expr: waystation_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} is not ready; /health/ready gives the reason."}
+      - alert: WaystationNoMaster
+        expr: max by (cluster, broker_group) (waystation_group_has_master) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations: {summary: "Broker group {{ $labels.broker_group }} has no master."}
+      - alert: WaystationUnderReplicated
+        expr: min by (cluster, broker_group) (waystation_group_replicas - waystation_group_in_sync_replicas) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "Broker group {{ $labels.broker_group }} has replicas that are not in sync."}
+      - alert: WaystationFrequentElections
+        expr: max by (cluster, broker_group) (increase(waystation_elections_total[15m])) > 5
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "Broker group {{ $labels.broker_group }} keeps changing its master."}
+      - alert: WaystationSlowSends
+        expr: histogram_quantile(0.99, sum by (cluster, broker_group, le) (rate(waystation_send_latency_seconds_bucket[5m]))) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "More than 1% of the sends to {{ $labels.broker_group }} take over 500 ms."}
+      - alert: WaystationConsumerLag
+        expr: max by (cluster, consumer_group) (waystation_consumer_lag_messages) > 100000
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "Consumer group {{ $labels.consumer_group }} is {{ $value }} messages behind."}
+      - alert: WaystationDiskAlmostFull
+        expr: max by (cluster, instance) (waystation_disk_used_ratio) > 0.9
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "The data disk of {{ $labels.instance }} is over 90% full."}
+      - alert: WaystationFileDescriptors
+        expr: process_files_open_files{job="waystation"} / process_files_max_files > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} uses over 80% of its file descriptors."}
+      - alert: WaystationAlarm
+        expr: max by (cluster, kind) (waystation_alarms{kind!~"NO_MASTER|NODE_SILENT|DISK|BACKLOG"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "The console shows an alarm of kind {{ $labels.kind }}."}

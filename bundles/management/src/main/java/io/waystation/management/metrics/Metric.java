@@ -1,0 +1,57 @@
+package io.waystation.management.metrics;
+
+import java.util.Locale;
+
+/**
+ * Waystation's own metrics. Their names and labels are a public interface; none has a label per
+ * topic, queue or client.
+ */
+public enum Metric {
+    READY("1 if /health/ready succeeds."),
+    SAMPLE_TIMESTAMP_SECONDS("Time of the last sample of the cluster."),
+    ALARMS("Active alarms.", "kind"),
+    MESSAGES_IN_TOTAL("Messages acknowledged by this node.", "broker_group"),
+    MESSAGES_OUT_TOTAL("Messages delivered by this node.", "broker_group"),
+    SEND_LATENCY_SECONDS("Time from a send request to its acknowledgement.", "broker_group"),
+    SEND_QUEUE_BYTES("Sends waiting to be written.", "broker_group"),
+    DISK_USED_RATIO("Used share of the replica's file system.", "broker_group"),
+    REPLICA_MASTER("1 if this node is the master.", "broker_group"),
+    REPLICA_IN_SYNC("1 if this node's replica is in sync.", "broker_group"),
+    REPLICATION_LAG_BYTES("Distance of this node's log from the master's.", "broker_group"),
+    GROUP_HAS_MASTER("1 if the group has a master that responds.", "broker_group"),
+    GROUP_REPLICAS("Configured replicas.", "broker_group"),
+    GROUP_IN_SYNC_REPLICAS("Replicas in the in-sync set.", "broker_group"),
+    ELECTIONS_TOTAL("Terms that the group has begun.", "broker_group"),
+    CONSUMER_LAG_MESSAGES("Messages left to consume.", "consumer_group"),
+    CONSUMER_GROUPS_UNMEASURED("Consumer groups beyond the limit of those whose lag is measured.");
+
+    private final String help;
+    private final String label;
+
+    Metric(String help) {
+        this(help, "");
+    }
+
+    Metric(String help, String label) {
+        this.help = help;
+        this.label = label;
+    }
+
+    String help() {
+        return help;
+    }
+
+    /** Empty if it has none. */
+    String label() {
+        return label;
+    }
+
+    boolean isCounter() {
+        return name().endsWith("_TOTAL");
+    }
+
+    /** Without a counter's suffix, which the exposition format adds. */
+    String familyName() {
+        return "waystation_" + name().toLowerCase(Locale.ROOT).replaceFirst("_total$", "");
+    }
+}

@@ -1,0 +1,108 @@
+package io.waystation.management.metrics;
+
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricMetadata;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The values of one sample. Not thread-safe. */
+public final class MetricValues {
+    private static final double US_PER_SECOND = 1e6;
+
+    private final Map<Metric, Map<Labels, Double>> numbers = new EnumMap<>(Metric.class);
+    private final Map<Metric, Map<Labels, HistogramDataPointSnapshot>> histograms =
+            new EnumMap<>(Metric.class);
+
+    /** Sets a metric that has no label. */
+    public void set(Metric metric, double value) {
+        set(metric, "", value);
+    }
+
+    /** Sets the series with this label value. */
+    public void set(Metric metric, String label, double value) {
+        numbers.computeIfAbsent(metric, _ -> new HashMap<>()).put(labels(metric, label), value);
+    }
+
+    /**
+     * Sets a histogram as brokers encode it: the sum, then each bucket's upper bound and count,
+     * with times in microseconds.
+     */
+    public void setHistogram(Metric metric, String label, String encoded) {
+        double[] parts =
+                Stream.of(encoded.split(" ", -1)).mapToDouble(Double::parseDouble).toArray();
+        ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
+        for (int i = 1; i + 1 < parts.length; i += 2) {
+            buckets.bucket(parts[i] / US_PER_SECOND, (long) parts[i + 1]);
+        }
+        Labels labels = labels(metric, label);
+        histograms
+                .computeIfAbsent(metric, _ -> new HashMap<>())
+                .put(
+                        labels,
+                        HistogramDataPointSnapshot.builder()
+                                .labels(labels)
+                                .classicHistogramBuckets(buckets.build())
+                                .sum(parts[0] / US_PER_SECOND)
+                                .build());
+    }
+
+    MetricSnapshots snapshots() {
+        List<MetricSnapshot> all = new ArrayList<>();
+        numbers.forEach(
+                (metric, series) ->
+                        all.add(
+                                metric.isCounter()
+                                        ? counter(metric, series)
+                                        : gauge(metric, series)));
+        histograms.forEach(
+                (metric, series) ->
+                        all.add(new HistogramSnapshot(metadata(metric), series.values())));
+        return new MetricSnapshots(all);
+    }
+
+    private static MetricSnapshot counter(Metric metric, Map<Labels, Double> series) {
+        List<CounterDataPointSnapshot> points = new ArrayList<>();
+        series.forEach(
+                (labels, value) ->
+                        points.add(
+                                CounterDataPointSnapshot.builder()
+                                        .labels(labels)
+                                        .value(value)
+                                        .build()));
+        return new CounterSnapshot(metadata(metric), points);
+    }
+
+    private static MetricSnapshot gauge(Metric metric, Map<Labels, Double> series) {
+        List<GaugeDataPointSnapshot> points = new ArrayList<>();
+        series.forEach(
+                (labels, value) ->
+                        points.add(
+                                GaugeDataPointSnapshot.builder()
+                                        .labels(labels)
+                                        .value(value)
+                                        .build()));
+        return new GaugeSnapshot(metadata(metric), points);
+    }
+
+    private static MetricMetadata metadata(Metric metric) {
+        return new MetricMetadata(metric.familyName(), metric.help());
+    }
+
+    private static Labels labels(Metric metric, String value) {
+        return metric.label().isEmpty() ? Labels.EMPTY : Labels.of(metric.label(), value);
+    }
+}

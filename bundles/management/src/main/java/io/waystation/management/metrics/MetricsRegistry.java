@@ -1,0 +1,50 @@
+package io.waystation.management.metrics;
+
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.MultiCollector;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Micrometer's JVM meters together with the latest sample of the cluster. Thread-safe. */
+public final class MetricsRegistry implements AutoCloseable {
+    private final PrometheusMeterRegistry registry =
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final JvmGcMetrics collections = new JvmGcMetrics();
+
+    /**
+     * @param latest returns values that are no longer modified; must not block
+     */
+    public MetricsRegistry(Supplier<MetricValues> latest) {
+        List.of(
+                        collections,
+                        new JvmMemoryMetrics(),
+                        new JvmThreadMetrics(),
+                        new FileDescriptorMetrics(),
+                        new ProcessorMetrics(),
+                        new UptimeMetrics())
+                .forEach(binder -> binder.bindTo(registry));
+        // A collector, not meters: the series of a deleted group vanish with the next sample, and
+        // Micrometer has no meter for a histogram that is counted elsewhere.
+        MultiCollector sampled = () -> latest.get().snapshots();
+        registry.getPrometheusRegistry().register(sampled);
+    }
+
+    /** Returns all metrics in the Prometheus text format 0.0.4. */
+    public String scrape() {
+        return registry.scrape();
+    }
+
+    @Override
+    public void close() {
+        collections.close();
+        registry.close();
+    }
+}

@@ -1,0 +1,114 @@
+package io.waystation.management.notification;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.MessageDigest;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.HexFormat;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Trust in a mail relay whose certificate no public authority has signed. Thread-safe.
+ *
+ * @param checksHostName false for a pinned certificate, which identifies the relay by itself
+ */
+public record RelayTrust(SSLSocketFactory sockets, boolean checksHostName) {
+    /**
+     * Reads the setting.
+     *
+     * @param text the SHA-256 fingerprint of the relay's certificate, or the absolute path of a PEM
+     *     file with trusted certificates
+     * @throws IllegalArgumentException if it is neither, or the file cannot be read
+     */
+    public static RelayTrust of(String text) {
+        boolean isFile = text.startsWith("/");
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                    null,
+                    isFile ? authorities(Path.of(text)) : new TrustManager[] {Pin.of(text)},
+                    null);
+            return new RelayTrust(context.getSocketFactory(), isFile);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalArgumentException(
+                    "Cannot read certificates from " + text + ": " + e, e);
+        }
+    }
+
+    private static TrustManager[] authorities(Path file)
+            throws IOException, GeneralSecurityException {
+        if (!Files.isRegularFile(file)) {
+            throw new NoSuchFileException(file.toString());
+        }
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        try (InputStream in = Files.newInputStream(file)) {
+            for (Certificate certificate :
+                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                store.setCertificateEntry("trusted-" + store.size(), certificate);
+            }
+        }
+        if (store.size() == 0) {
+            throw new CertificateException("the file contains none");
+        }
+        TrustManagerFactory factory =
+                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory.getTrustManagers();
+    }
+
+    private record Pin(String sha256) implements X509TrustManager {
+        /** Also accepts the whole line that {@code openssl x509 -fingerprint -sha256} prints. */
+        static Pin of(String text) {
+            String digits = text.replaceAll("(?i)^sha-?256( fingerprint)?|[=:\\s]", "");
+            if (!digits.matches("\\p{XDigit}{64}")) {
+                throw new IllegalArgumentException(
+                        "The mail server's certificate must be given as a SHA-256 fingerprint or as"
+                                + " the absolute path of a PEM file");
+            }
+            return new Pin(digits);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType)
+                throws CertificateException {
+            String actual;
+            try {
+                actual =
+                        HexFormat.of()
+                                .formatHex(
+                                        MessageDigest.getInstance("SHA-256")
+                                                .digest(chain[0].getEncoded()));
+            } catch (GeneralSecurityException e) {
+                throw new CertificateException(e);
+            }
+            if (!actual.equalsIgnoreCase(sha256)) {
+                throw new CertificateException("its SHA-256 fingerprint is " + actual);
+            }
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType)
+                throws CertificateException {
+            throw new CertificateException("Only servers are trusted");
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

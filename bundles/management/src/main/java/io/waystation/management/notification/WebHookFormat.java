@@ -1,0 +1,160 @@
+package io.waystation.management.notification;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** The request that a webhook service expects, and how it reports an error. Thread-safe. */
+public enum WebHookFormat {
+    /** All fields of the alarm, for programs. */
+    GENERIC,
+    DINGTALK,
+    FEISHU,
+    WECOM,
+    SLACK;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** WeCom, the strictest, accepts 2048 bytes. */
+    private static final int TEXT_BYTES_MAX = 2_000;
+
+    /** What to post, as JSON, and where. */
+    public record Request(URI uri, Map<String, ?> body) {}
+
+    /**
+     * Returns the format of that name, in any case; throws IllegalArgumentException if there is
+     * none.
+     */
+    public static WebHookFormat named(String name) {
+        return Stream.of(values())
+                .filter(format -> format.name().equalsIgnoreCase(name))
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new IllegalArgumentException(
+                                        "The webhook format must be one of " + List.of(values())));
+    }
+
+    /** Returns the format of the service that runs on a host. */
+    public static WebHookFormat ofHost(String host) {
+        return switch (host.toLowerCase(Locale.ROOT)) {
+            case "oapi.dingtalk.com" -> DINGTALK;
+            case "open.feishu.cn", "open.larksuite.com" -> FEISHU;
+            case "qyapi.weixin.qq.com" -> WECOM;
+            case "hooks.slack.com" -> SLACK;
+            default -> GENERIC;
+        };
+    }
+
+    /**
+     * Builds the request for an alarm.
+     *
+     * @param secret signs requests to DingTalk and Feishu; empty for none
+     * @param fields of the alarm; chat services get only {@code text}
+     */
+    public Request request(URI uri, String secret, Map<String, ?> fields, Instant now) {
+        String text = abbreviate(String.valueOf(fields.get("text")));
+        Map<String, ?> robotMessage =
+                Map.of("msgtype", "text", "text", Map.of("content", withoutMentions(text)));
+        return switch (this) {
+            case GENERIC -> new Request(uri, fields);
+            case DINGTALK ->
+                    new Request(
+                            secret.isEmpty() ? uri : signForDingTalk(uri, secret, now),
+                            robotMessage);
+            case WECOM -> new Request(uri, robotMessage);
+            case FEISHU -> new Request(uri, feishuMessage(withoutMentions(text), secret, now));
+            case SLACK ->
+                    new Request(
+                            uri,
+                            Map.of(
+                                    "text",
+                                    text.replace("&", "&amp;")
+                                            .replace("<", "&lt;")
+                                            .replace(">", "&gt;")));
+        };
+    }
+
+    /** Returns whether the body of a 2xx response confirms the delivery. */
+    public boolean isDelivered(String response) {
+        JsonNode json = parse(response);
+        return switch (this) {
+            case DINGTALK, WECOM -> json.path("errcode").asInt(-1) == 0;
+            case FEISHU -> json.path("code").asInt(json.path("StatusCode").asInt(-1)) == 0;
+            case SLACK -> response.strip().equals("ok") || json.path("ok").asBoolean(false);
+            case GENERIC ->
+                    json.path("ok").asBoolean(true)
+                            && Set.of(0, 200).contains(json.path("errcode").asInt(0));
+        };
+    }
+
+    private static JsonNode parse(String response) {
+        try {
+            return JSON.readTree(response);
+        } catch (IOException notJson) {
+            return JSON.missingNode();
+        }
+    }
+
+    private static String abbreviate(String text) {
+        CharBuffer rest = CharBuffer.wrap(text);
+        StandardCharsets.UTF_8.newEncoder().encode(rest, ByteBuffer.allocate(TEXT_BYTES_MAX), true);
+        return rest.hasRemaining() ? text.substring(0, rest.position()) + "…" : text;
+    }
+
+    /** These services have markup for mentions, but no escape for it. */
+    private static String withoutMentions(String text) {
+        return text.replaceAll("<(?=@|at\\b)", "[");
+    }
+
+    private static URI signForDingTalk(URI uri, String secret, Instant now) {
+        String signature = hmac(secret, now.toEpochMilli() + "\n" + secret);
+        return URI.create(
+                uri
+                        + (uri.getRawQuery() == null ? "?" : "&")
+                        + "timestamp="
+                        + now.toEpochMilli()
+                        + "&sign="
+                        + URLEncoder.encode(signature, StandardCharsets.UTF_8));
+    }
+
+    private static Map<String, ?> feishuMessage(String text, String secret, Instant now) {
+        Map<String, Object> message =
+                new TreeMap<>(Map.of("msg_type", "text", "content", Map.of("text", text)));
+        if (!secret.isEmpty()) {
+            message.put("timestamp", Long.toString(now.getEpochSecond()));
+            // Unlike DingTalk, Feishu uses this string as the key, and signs no data.
+            message.put("sign", hmac(now.getEpochSecond() + "\n" + secret, ""));
+        }
+        return message;
+    }
+
+    private static String hmac(String key, String data) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), mac.getAlgorithm()));
+            return Base64.getEncoder()
+                    .encodeToString(mac.doFinal(data.getBytes(StandardCharsets.UTF_8)));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

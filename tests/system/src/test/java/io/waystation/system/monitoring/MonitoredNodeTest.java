@@ -1,0 +1,264 @@
+package io.waystation.system.monitoring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.Locations;
+import io.waystation.system.server.MessageServer;
+import io.waystation.system.server.Ports;
+import io.waystation.system.server.Prerequisites;
+import io.waystation.system.server.ServerKind;
+import io.waystation.system.server.ServerSettings;
+
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+
+/**
+ * A node that is set up without a browser, as its monitoring and its operator's terminal see it.
+ */
+class MonitoredNodeTest {
+    private static final int PORT = Ports.freeRow(2);
+    private static final String CONSOLE = "http://127.0.0.1:" + PORT;
+    private static final String PROMETHEUS = "127.0.0.1:" + (PORT + 1);
+    private static final String PASSWORD = "correct horse 7";
+    private static final Path SHIPPED = Locations.root().resolve("appliance-config/monitoring");
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final MessageServer NODE =
+            ServerKind.WAYSTATION.create(
+                    ServerSettings.defaults().with(List.of("console.port=" + PORT)));
+
+    @BeforeAll
+    static void start() throws Exception {
+        NODE.start();
+        run(Map.of("WAYSTATION_ADMIN_PASSWORD", PASSWORD), "setup");
+        shell("printf 'a\\377\\033[2J\\n' | waystation send orders --timeout 60");
+    }
+
+    @AfterAll
+    static void stop() {
+        NODE.close();
+        HTTP.close();
+    }
+
+    @Test
+    void servesHealthAndMetrics() throws Exception {
+        assertEquals("{\"status\":\"UP\"}", get("/health/live").body());
+        await().until(() -> get("/health/ready").statusCode() == 200);
+        await().until(
+                        () -> get("/metrics").body(),
+                        text ->
+                                text.contains(
+                                        "waystation_send_latency_seconds_count{broker_group=\"broker-a\"}"
+                                            + " 1\n"));
+
+        String metrics = get("/metrics").body();
+        assertTrue(metrics.contains("jvm_memory_used_bytes"), metrics);
+        assertFalse(metrics.contains("orders"), "no series per topic");
+        String manual = Files.readString(Locations.root().resolve("docs/monitoring.md"));
+        Pattern.compile("# TYPE (waystation_\\w+)")
+                .matcher(metrics)
+                .results()
+                .forEach(type -> assertTrue(manual.contains(type.group(1)), type.group(1)));
+    }
+
+    @Test
+    void aTokenHasItsRoleUntilItIsRevoked() throws Exception {
+        String token = token("create");
+        String[] proxied = {"X-Forwarded-For", "192.0.2.1", "Authorization", "Bearer " + token};
+
+        assertEquals(401, get("/metrics", "X-Forwarded-For", "192.0.2.1").statusCode());
+        assertEquals(200, get("/metrics", proxied).statusCode());
+        assertEquals(403, get("/api/v1/tokens", proxied).statusCode());
+        assertEquals(403, get("/api/v1/node-setup", proxied).statusCode());
+        assertTrue(
+                run(Map.of("WAYSTATION_TOKEN", token), "node", "list", "--console", CONSOLE)
+                        .contains("node-1"));
+        token("revoke");
+        assertEquals(401, get("/metrics", proxied).statusCode());
+    }
+
+    @Test
+    void aSupportBundleHasTheLiveStatus(@TempDir Path directory) throws Exception {
+        try (ZipFile zip =
+                new ZipFile(
+                        run(Map.of(), "support-bundle", "--output", directory + "/support.zip"))) {
+            for (String name :
+                    List.of("log/waystation.log", "nodes.json", "threads.txt", "metrics.txt")) {
+                assertTrue(zip.getEntry(name).getSize() > 100, name);
+            }
+        }
+    }
+
+    @Test
+    void aPipeGetsTheBytesAndATerminalGetsEscapes() throws Exception {
+        assertEquals("a\377\033[2J\n", shell("waystation receive orders --timeout 60"));
+        String shown = shell("script -qec 'waystation receive orders --timeout 60' /dev/null");
+        assertTrue(shown.contains("\\u001b[2J") && !shown.contains("\033"), shown);
+    }
+
+    @Test
+    void aResetWarnsOfAnUnknownGroup() {
+        CommandLine.Outcome reset =
+                CommandLine.tell(
+                        NODE.folder(),
+                        "group",
+                        "reset",
+                        "biling",
+                        "orders",
+                        "--to",
+                        "2020-01-01 08:52:00",
+                        "--timeout",
+                        "60");
+        assertEquals(0, reset.code(), reset::err);
+        assertTrue(reset.err().contains("warning: group biling does not exist"), reset::err);
+    }
+
+    @Test
+    @Tag("full")
+    void prometheusEvaluatesTheAlertRulesAndTheDashboard(@TempDir Path directory) throws Exception {
+        String program = System.getProperty("prometheus", "/usr/bin/prometheus");
+        Prerequisites.require(
+                Files.isExecutable(Path.of(program)), "install the package prometheus");
+        run(Map.of(), "receive", "orders", "--group", "billing", "--count", "1", "--wait", "60");
+        Files.writeString(
+                directory.resolve("prometheus.yml"),
+                """
+                global: {scrape_interval: 2s, evaluation_interval: 2s}
+                rule_files: ["%s/alerts.yml"]
+                scrape_configs: [{job_name: waystation, static_configs: [{targets: ["127.0.0.1:%d"]}]}]
+                """
+                        .formatted(SHIPPED, PORT));
+        Process prometheus =
+                new ProcessBuilder(
+                                program,
+                                "--config.file=prometheus.yml",
+                                "--storage.tsdb.path=data",
+                                "--web.listen-address=" + PROMETHEUS)
+                        .directory(directory.toFile())
+                        .redirectError(NODE.folder().resolve("prometheus.log").toFile())
+                        .start();
+        try {
+            JsonNode rules =
+                    await().ignoreExceptions()
+                            .until(
+                                    () -> prometheus("rules"),
+                                    all ->
+                                            Set.copyOf(all.findValuesAsText("health"))
+                                                    .equals(Set.of("ok")));
+            List<String> queries =
+                    new ArrayList<>(
+                            JSON.readTree(SHIPPED.resolve("grafana-dashboard.json").toFile())
+                                    .findValuesAsText("expr"));
+            // Without its threshold, a rule must find data on a healthy node.
+            rules.findValuesAsText("query")
+                    .forEach(rule -> queries.add(rule.replaceFirst(" (>|==) \\S+$", "")));
+            for (String query : queries) {
+                String encoded =
+                        URLEncoder.encode(
+                                query.replace("$instance", ".+").replace("$__rate_interval", "1m"),
+                                StandardCharsets.UTF_8);
+                await().alias(query)
+                        .until(
+                                () ->
+                                        !prometheus("query?query=" + encoded)
+                                                .at("/data/result")
+                                                .isEmpty());
+            }
+        } finally {
+            prometheus.destroyForcibly().waitFor();
+        }
+    }
+
+    private static JsonNode prometheus(String path) throws Exception {
+        return JSON.readTree(get("http://" + PROMETHEUS + "/api/v1/" + path).body());
+    }
+
+    private static HttpResponse<String> get(String path, String... headers) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(CONSOLE).resolve(path));
+        return HTTP.send(
+                (headers.length == 0 ? request : request.headers(headers)).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static String token(String verb) throws Exception {
+        return run(
+                Map.of("WAYSTATION_PASSWORD", PASSWORD),
+                "token",
+                verb,
+                "scraper",
+                "--console",
+                CONSOLE,
+                "--user",
+                "admin");
+    }
+
+    private static String run(Map<String, String> environment, String... arguments)
+            throws Exception {
+        CommandLine.Outcome outcome =
+                CommandLine.run(
+                        environment,
+                        "",
+                        Stream.concat(Stream.of(arguments), Stream.of("--home=" + NODE.folder()))
+                                .toArray(String[]::new));
+        assertEquals(0, outcome.code(), outcome::err);
+        return outcome.out().strip();
+    }
+
+    /** Returns the output with one character per byte. */
+    private static String shell(String command) throws Exception {
+        ProcessBuilder builder =
+                new ProcessBuilder("sh", "-c", command)
+                        .redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment()
+                .putAll(
+                        Map.of(
+                                "WAYSTATION_HOME",
+                                NODE.folder().toString(),
+                                "JAVA_HOME",
+                                System.getProperty("java.home"),
+                                "SHELL",
+                                "/bin/sh",
+                                "PATH",
+                                Locations.installation() + "/bin:" + System.getenv("PATH")));
+        Process process = builder.start();
+        String output =
+                new String(process.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        assertEquals(0, process.waitFor(), output);
+        return output;
+    }
+
+    private static ConditionFactory await() {
+        return Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(500));
+    }
+}

@@ -1,0 +1,106 @@
+package io.waystation.webapp.api;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.Monitoring;
+import io.waystation.management.Operator;
+
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Serves the metrics and the health checks. Thread-safe. */
+public final class MonitoringServlet extends HttpServlet {
+    private static final long serialVersionUID = 1;
+
+    /** Where the servlet must be mapped. */
+    public static final List<String> PATHS = List.of("/metrics", "/health/*");
+
+    private static final List<String> PROXY_HEADERS =
+            List.of(
+                    "Forwarded",
+                    "X-Forwarded-For",
+                    "X-Forwarded-Host",
+                    "X-Forwarded-Proto",
+                    "X-Real-IP",
+                    "Via");
+    private static final Pattern LOOPBACK =
+            Pattern.compile("localhost|127(\\.\\d+){3}|\\[?(::|(0:){7})1]?");
+
+    private final transient Monitoring monitoring;
+    private final transient Function<HttpServletRequest, Operator> authentication;
+    private final boolean isOpenToLoopback;
+
+    /**
+     * @param authentication throws {@link ManagementException} unless the request has a valid token
+     * @param isOpenToLoopback whether direct requests from this machine need no token
+     */
+    public MonitoringServlet(
+            Monitoring monitoring,
+            Function<HttpServletRequest, Operator> authentication,
+            boolean isOpenToLoopback) {
+        this.monitoring = monitoring;
+        this.authentication = authentication;
+        this.isOpenToLoopback = isOpenToLoopback;
+    }
+
+    @Override
+    protected void doGet(HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        response.setHeader("Cache-Control", "no-store");
+        switch (request.getRequestURI()) {
+            case "/metrics" -> metrics(request, response);
+            case "/health/live" -> health(response, null);
+            case "/health/ready" -> health(response, monitoring.notReadyReason().orElse(null));
+            default -> response.setStatus(HttpServletResponse.SC_NOT_FOUND);
+        }
+    }
+
+    private static void health(HttpServletResponse response, @Nullable String problem)
+            throws IOException {
+        response.setStatus(
+                problem == null
+                        ? HttpServletResponse.SC_OK
+                        : HttpServletResponse.SC_SERVICE_UNAVAILABLE);
+        response.setContentType("application/json");
+        JsonMapper.shared()
+                .writeValue(
+                        response.getOutputStream(),
+                        problem == null
+                                ? Map.of("status", "UP")
+                                : Map.of("status", "DOWN", "reason", problem));
+    }
+
+    private void metrics(HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        response.setContentType("text/plain; version=0.0.4; charset=utf-8");
+        try {
+            response.getWriter()
+                    .write(
+                            isOpenToLoopback && isDirectLoopback(request)
+                                    ? monitoring.scrape()
+                                    : authentication.apply(request).metrics());
+        } catch (ManagementException e) {
+            response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
+            response.setHeader("WWW-Authenticate", "Bearer");
+            response.getWriter()
+                    .println("Send a valid API token as 'Authorization: Bearer TOKEN'.");
+        }
+    }
+
+    /** The host name is checked too: a local proxy or browser may act for somebody else. */
+    private static boolean isDirectLoopback(HttpServletRequest request) {
+        return LOOPBACK.matcher(request.getRemoteAddr()).matches()
+                && LOOPBACK.matcher(request.getServerName()).matches()
+                && PROXY_HEADERS.stream().allMatch(header -> request.getHeader(header) == null);
+    }
+}
