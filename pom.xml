@@ -38,6 +38,7 @@
     <module>webapp</module>
     <module>plugins/replication-master-slave</module>
     <module>plugins/replication-raft</module>
+    <module>plugins/dr-link</module>
     <module>plugins/sample-strategy</module>
     <module>installer</module>
     <module>tests/simulation</module>

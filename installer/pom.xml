@@ -21,13 +21,18 @@
       bundles/20-libraries/   third-party bundles: every direct dependency of this file that is in no other place
       bundles/30-waystation/  ours (groupId io.waystation)
       bundles/50-plugin-watch/ FileInstall
-      plugins/                our plugins (waystation-replication-*)
+      plugins/                our plugins (waystation-replication-*, waystation-dr-link)
       clients/                the JMS providers (waystation-jms-*), which the node does not load
     A jar here must be an OSGi bundle; what a bundle of ours embeds does not belong here. Only direct dependencies are
     installed, so name each third-party bundle.
   -->
   <dependencies>
     <!-- our plugins -->
+    <dependency>
+      <groupId>io.waystation</groupId>
+      <artifactId>waystation-dr-link</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.waystation</groupId>
       <artifactId>waystation-replication-master-slave</artifactId>

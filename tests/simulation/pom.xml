@@ -65,6 +65,12 @@
     </dependency>
     <dependency>
       <groupId>io.waystation</groupId>
+      <artifactId>waystation-dr-link</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
       <artifactId>waystation-replication-raft</artifactId>
       <version>${project.version}</version>
     </dependency>

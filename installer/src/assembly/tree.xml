@@ -96,6 +96,7 @@
         <exclude>io.waystation:waystation-launcher</exclude>
         <exclude>io.waystation:waystation-jms-*</exclude>
         <exclude>io.waystation:waystation-replication-*</exclude>
+        <exclude>io.waystation:waystation-dr-link</exclude>
       </excludes>
     </dependencySet>
     <dependencySet>
@@ -105,6 +106,7 @@
       <useTransitiveDependencies>false</useTransitiveDependencies>
       <includes>
         <include>io.waystation:waystation-replication-*</include>
+        <include>io.waystation:waystation-dr-link</include>
       </includes>
     </dependencySet>
     <dependencySet>

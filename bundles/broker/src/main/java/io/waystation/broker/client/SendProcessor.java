@@ -66,7 +66,9 @@ final class SendProcessor {
                 return;
             }
             PendingSend pending = accept(channel, request, header);
-            if (resends.respondIfDuplicate(channel, request, header, pending)) {
+            // A fenced site's log holds messages that the failover has discarded.
+            if (context.engine().site().fence().readObstacle() == null
+                    && resends.respondIfDuplicate(channel, request, header, pending)) {
                 return;
             }
             pending.retain();

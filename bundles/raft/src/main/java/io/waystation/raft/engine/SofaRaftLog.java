@@ -33,11 +33,13 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.replication.AdoptedLog;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -116,7 +118,8 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
         Term since = options.since();
         long last = log.bounds().lastIndex();
         boolean isFirst = since.equals(Term.NONE);
-        if (isFirst && options.self().number() == 0) {
+        Optional<Term> adopted = AdoptedLog.lastTerm(log.meta()).filter(term -> isFirst);
+        if (isFirst && options.self().number() == 0 && adopted.isEmpty()) {
             Check.input(last == 0, "The log was not written by a member of a Raft group");
             // Others count on this member from now on, and it may stop before it has voted.
             MemberNumber.keep(log.meta(), since, 0);
@@ -126,7 +129,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
             // What is there without a group before this one is a copy of another member's.
             mark.begin(isFirst ? last : options.committedIndex());
         }
-        votes.setTerm(since.value());
+        votes.setTerm(adopted.orElse(since).value());
         MemberNumber.keep(log.meta(), since, options.self().number());
     }
 

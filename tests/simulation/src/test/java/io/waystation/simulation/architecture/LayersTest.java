@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.alipay.sofa.jraft.util.SPI;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -85,7 +86,7 @@ class LayersTest {
                     .layer(CONTROLLER)
                     .definedBy("io.waystation.controller..")
                     .layer(PLUGINS)
-                    .definedBy("io.waystation.replication.masterslave..")
+                    .definedBy("io.waystation.replication.masterslave..", "io.waystation.drlink..")
                     .layer(RAFT_PLUGIN)
                     .definedBy("io.waystation.replication.raft..")
                     .layer(MANAGEMENT)

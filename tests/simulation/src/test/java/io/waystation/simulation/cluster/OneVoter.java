@@ -9,6 +9,7 @@ import io.waystation.controller.GroupRecord;
 import io.waystation.controller.LeaseTimes;
 import io.waystation.controller.MasterLease;
 import io.waystation.controller.MasterLease.Moment;
+import io.waystation.controller.Reaches;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.VoterPromises;
 import io.waystation.spi.GroupName;
@@ -31,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -223,6 +225,14 @@ final class OneVoter implements AutoCloseable {
                         TimeUnit.MILLISECONDS);
     }
 
+    /** Expires the lease of a master that has restarted on its own. */
+    void endOrphanedLease() {
+        thread.execute(
+                () ->
+                        aheadNs.addAndGet(
+                                group().master() == null ? TIMES.leaseNs() + TIMES.marginNs() : 0));
+    }
+
     private long leaseClockNs() {
         return System.nanoTime() + aheadNs.get();
     }
@@ -254,6 +264,7 @@ final class OneVoter implements AutoCloseable {
             apply(submit.command());
             promise(group.group(), leaseNow);
         }
+        Optional.ofNullable(Reaches.due(group(), ends(now))).ifPresent(this::apply);
     }
 
     /** Whoever is elected keeps its office however late its first beat comes. */

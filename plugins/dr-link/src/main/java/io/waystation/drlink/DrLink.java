@@ -1,0 +1,136 @@
+package io.waystation.drlink;
+
+import io.waystation.drlink.lease.SiteVoter;
+import io.waystation.drlink.lease.VoteFiles;
+import io.waystation.drlink.net.LinkKeys;
+import io.waystation.drlink.net.LinkServer;
+import io.waystation.drlink.protocol.Bandwidth;
+import io.waystation.spi.Check;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteEpoch;
+import io.waystation.spi.site.SiteGroup;
+import io.waystation.spi.site.SiteGroups;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The link on one node; runs from construction until it is closed. Thread-safe. */
+public final class DrLink implements DisasterRecovery, AutoCloseable {
+    private static final long SCAN_INTERVAL_MS = 200;
+
+    private final LinkOptions options;
+    private final SiteGroups groups;
+    private final Topology topology;
+    private final Bandwidth bandwidth;
+    private final LinkServer server;
+    private final Workers pollers = new Workers();
+    private final Workers scanner = new Workers();
+    private final Map<GroupName, GroupLink> links = new ConcurrentHashMap<>();
+
+    /**
+     * Opens the port and starts the link.
+     *
+     * @throws WaystationException ({@code ERROR}) if the port cannot be opened
+     */
+    public DrLink(LinkOptions options, LinkKeys keys, SiteGroups groups) {
+        this.options = options;
+        this.groups = groups;
+        topology = new Topology(options, keys);
+        bandwidth = new Bandwidth(options.limits().bytesPerSecond());
+        SiteVoter voter =
+                new SiteVoter(
+                        new VoteFiles(options.votes()),
+                        System::nanoTime,
+                        options.limits().leaseNs());
+        server =
+                new LinkServer(
+                        options.bind(), keys, new LinkRequests(options, voter, links)::handle);
+        if (!options.site().equals(LinkOptions.WITNESS)) {
+            scan();
+            scanner.repeat("dr-groups", SCAN_INTERVAL_MS, this::scan);
+            topology.start(pollers);
+        }
+    }
+
+    /** Follows the replicas that are added to and removed from this node. */
+    private void scan() {
+        List<SiteGroup> current = groups.list();
+        for (GroupLink link : List.copyOf(links.values())) {
+            if (!current.contains(link.context().group())) {
+                links.remove(link.context().name());
+                link.close();
+            }
+        }
+        for (SiteGroup group : current) {
+            links.computeIfAbsent(
+                    group.name(),
+                    name ->
+                            new GroupLink(
+                                    new LinkContext(
+                                            group, options, topology, bandwidth, new Workers())));
+        }
+    }
+
+    @Override
+    public List<DisasterRecovery.LinkState> status() {
+        Check.input(
+                !options.sites().isEmpty(), "This node is the witness; ask a node of either site");
+        topology.refresh();
+        return topology.groups().stream().map(new LinkStates(options, topology)::of).toList();
+    }
+
+    @Override
+    public DisasterRecovery.Transition switchover(GroupName group, String site) {
+        return alreadyPrimary(master(group, site))
+                .orElseGet(
+                        () ->
+                                topology.requireMaster(options.otherThan(site), group)
+                                        .remote()
+                                        .switchover(group));
+    }
+
+    @Override
+    public DisasterRecovery.Transition failover(GroupName group, String site) {
+        Sighting target = master(group, site);
+        return alreadyPrimary(target).orElseGet(() -> target.remote().failover(group));
+    }
+
+    @Override
+    public void reseed(GroupName group, String site) {
+        master(group, site).remote().reseed(group);
+    }
+
+    private Sighting master(GroupName group, String site) {
+        options.requireSite(site);
+        topology.refresh();
+        return topology.requireMaster(site, group);
+    }
+
+    private static Optional<DisasterRecovery.Transition> alreadyPrimary(Sighting target) {
+        SiteEpoch epoch = target.status().epoch();
+        return target.isPrimary()
+                ? Optional.of(
+                        new DisasterRecovery.Transition(
+                                target.group().name(),
+                                epoch.primary(),
+                                epoch.number(),
+                                false,
+                                epoch.forkPosition(),
+                                Map.of()))
+                : Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        scanner.close();
+        pollers.stop();
+        links.values().forEach(link -> link.context().workers().stop());
+        server.close();
+        topology.close();
+        pollers.close();
+        links.values().forEach(GroupLink::close);
+    }
+}

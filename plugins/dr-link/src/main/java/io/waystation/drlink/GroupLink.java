@@ -1,0 +1,161 @@
+package io.waystation.drlink;
+
+import io.waystation.drlink.protocol.GroupReport;
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteGroup;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The link of one replica. One thread handles roles and leases and another transfers data, so that
+ * a slow transfer never delays a lease. Thread-safe.
+ */
+final class GroupLink implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupLink.class);
+    private static final long STEP_INTERVAL_MS = 100;
+    private static final long ERROR_BACKOFF_MS = 2_000;
+
+    private final LinkContext context;
+    private final PrimaryWatch primary;
+    private final MirrorFetcher fetcher;
+    private final Seeding seeding;
+    private final SnapshotExport snapshots;
+    private final Failover failover;
+    private final AtomicReference<String> controlProblem = new AtomicReference<>("");
+    private final AtomicReference<String> transferProblem = new AtomicReference<>("");
+
+    GroupLink(LinkContext context) {
+        this.context = context;
+        primary = new PrimaryWatch(context);
+        fetcher = new MirrorFetcher(context);
+        seeding = new Seeding(context);
+        snapshots = new SnapshotExport(context);
+        failover = new Failover(context);
+        context.workers().repeat("dr-control-" + context.name(), STEP_INTERVAL_MS, this::control);
+        context.workers().repeat("dr-transfer-" + context.name(), STEP_INTERVAL_MS, this::transfer);
+    }
+
+    LinkContext context() {
+        return context;
+    }
+
+    SnapshotExport snapshots() {
+        return snapshots;
+    }
+
+    Failover failover() {
+        return failover;
+    }
+
+    MirrorFetcher fetcher() {
+        return fetcher;
+    }
+
+    GroupReport report() {
+        SiteGroup group = context.group();
+        String problem = Objects.requireNonNull(controlProblem.get());
+        return new GroupReport(
+                group.name(),
+                group.members(),
+                group.status().orElse(null),
+                group.seed().progress(),
+                primary.lagMs(),
+                problem.isEmpty() ? Objects.requireNonNull(transferProblem.get()) : problem);
+    }
+
+    private void control() {
+        try {
+            context.group().status().ifPresent(this::control);
+            controlProblem.set("");
+        } catch (WaystationException e) {
+            note(controlProblem, e);
+        }
+    }
+
+    private void control(SiteStatus own) {
+        try {
+            // Before the startup wait ends, so that a new group's log begins with its first epoch.
+            context.peer().ifPresent(peer -> linkIfNew(own, peer.status()));
+        } finally {
+            observePeer(own);
+        }
+        primary.step(own);
+        failover.promoteIfPrimaryIsLost();
+    }
+
+    private void linkIfNew(SiteStatus own, SiteStatus peer) {
+        if (!own.isMaster() || own.role() != SiteRole.UNLINKED || peer.epoch().isLinked()) {
+            return;
+        }
+        Check.input(
+                peer.role() == SiteRole.MIRROR,
+                "Both sites accept writes: set dr.primary to the same site on all nodes");
+        SiteAuthority authority = context.group().authority();
+        try {
+            LogPoint end = Workers.await(authority.pause(Switchover.PAUSE_MS));
+            Workers.await(authority.assign(context.options().site(), end));
+            LOG.info("Group {} is linked to site {}", context.name(), context.options().peerSite());
+        } finally {
+            authority.resume();
+        }
+    }
+
+    private void observePeer(SiteStatus own) {
+        SiteAuthority authority = context.group().authority();
+        Optional<Sighting> master = context.peer();
+        Optional<Sighting> known = master.or(context::lastKnownPeer);
+        if (known.isEmpty()) {
+            return;
+        }
+        SiteStatus peer = known.get().status();
+        boolean isSameLog = !own.epoch().isLinked() || own.epoch().logId() == peer.epoch().logId();
+        int epoch = isSameLog ? peer.epoch().number() : 0;
+        // Any replica proves a later epoch, but only a master proves that there is none.
+        boolean isAboutToLink =
+                own.role() == SiteRole.UNLINKED
+                        && !own.isMaster()
+                        && own.committed().position() == 0;
+        if ((master.isPresent() && !isAboutToLink) || epoch > own.epoch().number()) {
+            boolean serves = isSameLog && master.filter(Sighting::isPrimary).isPresent();
+            authority.observe(epoch, serves ? peer.address() : "");
+        }
+    }
+
+    private void transfer() {
+        Runnable progressed = () -> transferProblem.set("");
+        try {
+            snapshots.expire();
+            if (!seeding.step(progressed)) {
+                fetcher.follow(progressed);
+            }
+            progressed.run();
+        } catch (WaystationException e) {
+            note(transferProblem, e);
+            context.workers()
+                    .pause(e.category() == Category.RETRY ? STEP_INTERVAL_MS : ERROR_BACKOFF_MS);
+        }
+    }
+
+    private void note(AtomicReference<String> problem, WaystationException failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (!message.equals(problem.getAndSet(message)) && context.workers().pause(0)) {
+            LOG.warn("DR link of group {}: {}", context.name(), message);
+        }
+    }
+
+    @Override
+    public void close() {
+        context.workers().close();
+    }
+}

@@ -1,0 +1,44 @@
+package io.waystation.drlink;
+
+import io.waystation.drlink.protocol.Bandwidth;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.site.SiteGroup;
+import io.waystation.spi.site.SiteStatus;
+
+import java.util.Optional;
+
+/** What the parts of one replica's link share. */
+record LinkContext(
+        SiteGroup group,
+        LinkOptions options,
+        Topology topology,
+        Bandwidth bandwidth,
+        Workers workers) {
+    GroupName name() {
+        return group.name();
+    }
+
+    SiteStatus status() {
+        return group.status()
+                .orElseThrow(
+                        () ->
+                                new WaystationException(
+                                        Category.RETRY,
+                                        "The replica of group " + name() + " is closed"));
+    }
+
+    /** Returns the reachable master at the other site. */
+    Optional<Sighting> peer() {
+        return topology.master(options.peerSite(), name());
+    }
+
+    Sighting requirePeer() {
+        return topology.requireMaster(options.peerSite(), name());
+    }
+
+    Optional<Sighting> lastKnownPeer() {
+        return topology.lastKnown(options.peerSite(), name());
+    }
+}

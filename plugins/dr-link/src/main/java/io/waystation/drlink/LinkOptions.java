@@ -1,0 +1,71 @@
+package io.waystation.drlink;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.NodeId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/**
+ * The settings of the link on one node.
+ *
+ * @param site of this node, or {@link #WITNESS}
+ * @param sites the link addresses of all nodes of both sites; empty on the witness
+ * @param witness null if failover is manual
+ * @param votes directory for this node's votes
+ */
+public record LinkOptions(
+        NodeId node,
+        String site,
+        InetSocketAddress bind,
+        Map<String, List<InetSocketAddress>> sites,
+        @Nullable InetSocketAddress witness,
+        Path votes,
+        Limits limits) {
+    /** The site name of a node that only votes. */
+    public static final String WITNESS = "witness";
+
+    /**
+     * The limits of the link.
+     *
+     * @param lagBytesMax the recovery-point limit of each group
+     * @param refusesWrites whether a primary refuses writes beyond that limit
+     * @param bytesPerSecond that this node receives from the other site; 0 for no limit
+     * @param leaseNs duration of a site lease; must be the same on all nodes
+     */
+    public record Limits(
+            long lagBytesMax, boolean refusesWrites, long bytesPerSecond, long leaseNs) {}
+
+    public LinkOptions {
+        Check.input(
+                site.equals(WITNESS)
+                        ? sites.isEmpty()
+                        : sites.size() == 2 && sites.containsKey(site),
+                "dr.nodes must name two sites, one of them dr.site, and must be empty on the"
+                        + " witness");
+    }
+
+    String peerSite() {
+        return otherThan(site);
+    }
+
+    void requireSite(String name) {
+        Check.input(
+                sites.containsKey(name),
+                "Unknown site '%s'; the sites are %s",
+                name,
+                new TreeSet<>(sites.keySet()));
+    }
+
+    String otherThan(String name) {
+        return sites.keySet().stream()
+                .filter(other -> !other.equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+}

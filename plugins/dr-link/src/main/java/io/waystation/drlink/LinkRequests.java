@@ -1,0 +1,72 @@
+package io.waystation.drlink;
+
+import io.waystation.drlink.lease.SiteVoter;
+import io.waystation.drlink.net.PacketReader;
+import io.waystation.drlink.net.PacketWriter;
+import io.waystation.drlink.protocol.Bandwidth;
+import io.waystation.drlink.protocol.LinkCodec;
+import io.waystation.drlink.protocol.NodeReport;
+import io.waystation.drlink.protocol.Operation;
+import io.waystation.spi.Check;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.LogSource;
+
+import java.util.Map;
+
+/** Serves the requests of {@link RemoteNode}. Thread-safe; blocks. */
+record LinkRequests(LinkOptions options, SiteVoter voter, Map<GroupName, GroupLink> links) {
+    private static final long FETCH_WAIT_MS = 500;
+
+    void handle(PacketReader in, PacketWriter out) {
+        switch (in.constant(Operation.class)) {
+            case REPORT -> LinkCodec.putReport(out, report());
+            case VOTE -> out.text(voter.vote(LinkCodec.ballot(in)).name());
+            case FETCH -> LinkCodec.putRead(out, fetch(link(in), size(in), LinkCodec.point(in)));
+            case DIGEST -> LinkCodec.putDigest(out, link(in).context().group().source().digest());
+            case CREATE_SNAPSHOT -> LinkCodec.putManifest(out, link(in).snapshots().create());
+            case STAGED_SNAPSHOT -> LinkCodec.putManifest(out, link(in).snapshots().staged());
+            case READ_FILE ->
+                    out.bytes(
+                            link(in).snapshots()
+                                    .read(in.number(), in.integer(), in.number(), size(in)));
+            case SWITCHOVER ->
+                    LinkCodec.putTransition(out, new Switchover(link(in).context()).run());
+            case FAILOVER -> LinkCodec.putTransition(out, link(in).failover().run());
+            case RESEED -> link(in).fetcher().reseed();
+        }
+    }
+
+    private NodeReport report() {
+        return new NodeReport(
+                options.site(),
+                options.node(),
+                options.witness() != null,
+                links.values().stream().map(GroupLink::report).toList());
+    }
+
+    private static LogSource.Read fetch(GroupLink link, int bytesMax, LogPoint after) {
+        return link.context().group().source().read(after, bytesMax, FETCH_WAIT_MS);
+    }
+
+    private static int size(PacketReader in) {
+        int bytes = in.integer();
+        Check.input(
+                bytes > 0 && bytes <= Bandwidth.REQUEST_BYTES_MAX,
+                "Illegal request size %s",
+                bytes);
+        return bytes;
+    }
+
+    private GroupLink link(PacketReader in) {
+        GroupName group = new GroupName(in.text());
+        GroupLink link = links.get(group);
+        if (link == null) {
+            throw new WaystationException(
+                    Category.RETRY, "Node " + options.node() + " has no replica of group " + group);
+        }
+        return link;
+    }
+}

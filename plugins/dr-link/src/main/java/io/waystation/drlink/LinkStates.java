@@ -1,0 +1,134 @@
+package io.waystation.drlink;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.MirrorSeed;
+import io.waystation.spi.site.SiteEpoch;
+import io.waystation.spi.site.SiteRole;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Derives the state of a group's link from the latest reports. Thread-safe; does not block. */
+record LinkStates(LinkOptions options, Topology topology) {
+    static final String MIRRORING = "mirroring";
+
+    private record Condition(String state, String detail) {}
+
+    DisasterRecovery.LinkState of(GroupName group) {
+        List<Sighting> known =
+                options.sites().keySet().stream()
+                        .flatMap(site -> topology.lastKnown(site, group).stream())
+                        .toList();
+        SiteEpoch epoch =
+                known.stream()
+                        .map(sighting -> sighting.status().epoch())
+                        .max(Comparator.comparingInt(SiteEpoch::number))
+                        .orElse(SiteEpoch.NONE);
+        String primary =
+                epoch.isLinked()
+                        ? epoch.primary()
+                        : known.stream()
+                                .filter(sighting -> sighting.status().role() == SiteRole.UNLINKED)
+                                .map(sighting -> sighting.node().site())
+                                .findFirst()
+                                .orElse("");
+        if (!options.sites().containsKey(primary)) {
+            return new DisasterRecovery.LinkState(
+                    group,
+                    primary,
+                    "",
+                    epoch.number(),
+                    "unlinked",
+                    DisasterRecovery.Lag.UNKNOWN,
+                    topology.failure(options.peerSite())
+                            .orElse(
+                                    "Neither site is the primary: check dr.primary, dr.site and the"
+                                            + " group's name at both sites"));
+        }
+        String mirror = options.otherThan(primary);
+        Condition condition = condition(group, epoch, primary, mirror);
+        return new DisasterRecovery.LinkState(
+                group,
+                primary,
+                mirror,
+                epoch.number(),
+                condition.state,
+                lag(group, epoch, mirror),
+                condition.detail);
+    }
+
+    private Condition condition(
+            GroupName group, SiteEpoch epoch, String primarySite, String mirrorSite) {
+        List<Sighting> mirrors = topology.replicas(mirrorSite, group);
+        String problem =
+                Stream.concat(mirrors.stream(), topology.replicas(primarySite, group).stream())
+                        .map(replica -> replica.group().problem())
+                        .filter(text -> !text.isEmpty())
+                        .findFirst()
+                        .orElse("");
+        if (mirrors.stream().anyMatch(LinkStates::isSeeding)) {
+            return new Condition("seeding", problem);
+        }
+        Sighting primary = topology.master(primarySite, group).orElse(null);
+        Sighting mirror = topology.master(mirrorSite, group).orElse(null);
+        if (primary == null || mirror == null) {
+            String missing = topology.noMaster(primary == null ? primarySite : mirrorSite, group);
+            return new Condition(
+                    "disconnected", problem.isEmpty() ? missing : problem + ". " + missing);
+        }
+        if (!problem.isEmpty() || !epoch.isLinked()) {
+            return new Condition(epoch.isLinked() ? "blocked" : "unlinked", problem);
+        }
+        if (!primary.isPrimary() || !mirror.mirrors(primary.status().epoch())) {
+            return new Condition(
+                    "blocked", "Site " + describe(primary) + "; site " + describe(mirror));
+        }
+        if (primary.node().hasWitness() != mirror.node().hasWitness()) {
+            return new Condition(MIRRORING, "dr.witness is set at only one site");
+        }
+        return new Condition(
+                MIRRORING,
+                topology.failure(LinkOptions.WITNESS)
+                        .map(text -> "The witness is unreachable. " + text)
+                        .orElse(primary.status().obstacle()));
+    }
+
+    private static String describe(Sighting master) {
+        SiteEpoch epoch = master.status().epoch();
+        return "%s is %s in epoch %s of log %x"
+                .formatted(
+                        master.node().site(),
+                        master.status().role(),
+                        epoch.number(),
+                        epoch.logId());
+    }
+
+    private static boolean isSeeding(Sighting replica) {
+        return replica.isOpen()
+                ? replica.status().role() == SiteRole.STALE
+                : replica.group().seed().phase() == MirrorSeed.Phase.RETIRED;
+    }
+
+    private DisasterRecovery.Lag lag(GroupName group, SiteEpoch epoch, String mirrorSite) {
+        Optional<Sighting> primary =
+                topology.lastKnown(epoch.primary(), group).filter(Sighting::isPrimary);
+        Optional<Sighting> mirror =
+                topology.lastKnown(mirrorSite, group).filter(replica -> replica.mirrors(epoch));
+        if (primary.isEmpty() || mirror.isEmpty()) {
+            return DisasterRecovery.Lag.UNKNOWN;
+        }
+        LogPoint ahead = primary.get().status().committed();
+        LogPoint behind = mirror.get().status().committed();
+        // The two reports are not simultaneous, so the mirror can appear to be ahead.
+        return ahead.bytes() <= behind.bytes()
+                ? new DisasterRecovery.Lag(0, 0, 0)
+                : new DisasterRecovery.Lag(
+                        ahead.messages() - behind.messages(),
+                        ahead.bytes() - behind.bytes(),
+                        primary.get().group().lagMs());
+    }
+}

@@ -1,0 +1,142 @@
+package io.waystation.drlink;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.LogSource;
+import io.waystation.spi.site.SiteEpoch;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.Future;
+
+/** On a mirror's master: fetches the other site's records and appends them. Thread-safe. */
+record MirrorFetcher(LinkContext context) {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorFetcher.class);
+
+    /**
+     * Follows the other site until either master or this site's epoch changes. One response is
+     * fetched while the previous one commits, so memory does not depend on the lag.
+     *
+     * @param progressed called whenever the link has been seen to work
+     */
+    void follow(Runnable progressed) {
+        SiteStatus own = context.group().status().orElse(null);
+        Sighting source = context.peer().orElse(null);
+        if (own == null || source == null || !shouldFollow(own, source)) {
+            return;
+        }
+        checkCompatible(own, source.status());
+        LogPoint after = own.committed();
+        Future<LogPoint> appending = null;
+        while (context.workers().pause(context.bandwidth().delayMs()) && isUnchanged(own, source)) {
+            LogSource.Read read = source.remote().fetch(context.name(), after, context.bandwidth());
+            if (read.match() != LogSource.Match.PREFIX) {
+                if (appending == null) {
+                    recover(own, source, read.match());
+                }
+                break;
+            }
+            if (appending != null) {
+                Workers.await(appending);
+            }
+            if (appending != null || read.records().isEmpty()) {
+                progressed.run();
+            }
+            if (!read.records().isEmpty()) {
+                appending = context.group().authority().append(after, read.records());
+                for (BatchRecord record : read.records()) {
+                    after = after.after(record);
+                }
+            }
+        }
+        if (appending != null) {
+            Workers.await(appending);
+        }
+    }
+
+    /** Marks this site's log as stale on an operator's order; its data will be set aside. */
+    void reseed() {
+        context.topology().refresh();
+        Sighting source = context.requirePeer();
+        Check.input(
+                source.isPrimary(),
+                "Site %s is not the primary of group %s",
+                source.node().site(),
+                context.name());
+        if (context.status().role() != SiteRole.STALE) {
+            Workers.await(context.group().authority().invalidate(source.status().epoch(), -1));
+        }
+    }
+
+    private static boolean shouldFollow(SiteStatus own, Sighting source) {
+        if (!own.isMaster() || (own.role() != SiteRole.MIRROR && own.role() != SiteRole.FENCED)) {
+            return false;
+        }
+        SiteEpoch theirs = source.status().epoch();
+        if (source.isPrimary()) {
+            return theirs.number() >= own.epoch().number() || theirs.logId() != own.epoch().logId();
+        }
+        // In a switchover the old primary is a mirror before its last record has been fetched.
+        return own.role() == SiteRole.MIRROR
+                && own.epoch().isLinked()
+                && source.status().role() == SiteRole.MIRROR
+                && theirs.number() == own.epoch().number() + 1;
+    }
+
+    private boolean isUnchanged(SiteStatus own, Sighting source) {
+        SiteStatus now = context.status();
+        return now.isMaster()
+                && now.role() == own.role()
+                && now.epoch().equals(own.epoch())
+                && context.peer()
+                        .filter(
+                                peer ->
+                                        peer.remote().equals(source.remote())
+                                                && peer.status().featureLevel()
+                                                        <= now.featureLevel())
+                        .isPresent();
+    }
+
+    private void checkCompatible(SiteStatus own, SiteStatus source) {
+        Check.input(
+                own.featureLevel() >= source.featureLevel(),
+                "The primary is at feature level %s and the mirror at level %s. Upgrade and"
+                        + " finalize the mirror site",
+                source.featureLevel(),
+                own.featureLevel());
+        Check.input(
+                own.committed().position() == 0
+                        || (own.epoch().isLinked()
+                                && own.epoch().logId() == source.epoch().logId()),
+                "The sites hold unrelated logs. Check dr.nodes, or replace the mirror with %s",
+                reseedCommand());
+    }
+
+    private void recover(SiteStatus own, Sighting source, LogSource.Match match) {
+        SiteEpoch theirs = source.status().epoch();
+        boolean isSameEpoch = theirs.equals(own.epoch());
+        // Within one epoch the mirror may be the better copy, so an operator decides.
+        Check.input(
+                source.isPrimary() && !(isSameEpoch && match == LogSource.Match.DIVERGED),
+                "The mirror has records that the primary lacks, as after an unclean election or a"
+                        + " restore. Stop the primary and fail over, or replace the mirror with %s",
+                reseedCommand());
+        long divergence =
+                isSameEpoch ? own.committed().position() : own.epoch().divergenceFrom(theirs);
+        Workers.await(context.group().authority().invalidate(theirs, divergence));
+        LOG.info(
+                "Group {} cannot resume from its log ({}) and will be seeded from site {}",
+                context.name(),
+                match,
+                theirs.primary());
+    }
+
+    private String reseedCommand() {
+        return "'waystation dr reseed --site %s --group %s'"
+                .formatted(context.options().site(), context.name());
+    }
+}

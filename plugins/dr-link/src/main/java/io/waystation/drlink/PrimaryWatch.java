@@ -1,0 +1,129 @@
+package io.waystation.drlink;
+
+import io.waystation.drlink.lease.LeaseHolder;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.LogSource;
+import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * On a primary: holds retention, renews the lease, and applies the recovery-point limit. For one
+ * thread.
+ */
+final class PrimaryWatch {
+    private static final int RENEWALS_PER_LEASE = 20;
+    private static final long ALARM_DELAY_NS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Alarms are raised again while their cause lasts; consoles poll every ten seconds. */
+    private static final long ALARM_MS = 15_000;
+
+    private final LinkContext context;
+    private final LinkOptions.Limits limits;
+    private final @Nullable LeaseHolder lease;
+    private long nextStepNs = System.nanoTime();
+    private long healthyNs = System.nanoTime();
+    private volatile long lagMs = -1;
+
+    PrimaryWatch(LinkContext context) {
+        this.context = context;
+        this.limits = context.options().limits();
+        long leaseNs = limits.leaseNs();
+        this.lease =
+                context.topology()
+                        .quorum(context.options().peerSite())
+                        .map(quorum -> new LeaseHolder(quorum, System::nanoTime, leaseNs))
+                        .orElse(null);
+    }
+
+    /** Returns the age of the oldest record that the mirror lacks, or -1. Thread-safe. */
+    long lagMs() {
+        return lagMs;
+    }
+
+    void step(SiteStatus own) {
+        long nowNs = System.nanoTime();
+        LogPoint mirrored =
+                context.lastKnownPeer()
+                        .filter(peer -> peer.mirrors(own.epoch()))
+                        .map(peer -> peer.status().committed())
+                        .orElse(null);
+        if (mirrored != null) {
+            context.group().source().retain(mirrored);
+        }
+        if (!own.isMaster()
+                || (own.role() != SiteRole.PRIMARY && own.role() != SiteRole.UNLINKED)) {
+            lagMs = -1;
+            healthyNs = nowNs;
+            return;
+        }
+        if (nowNs - nextStepNs < 0) {
+            return;
+        }
+        nextStepNs = nowNs + limits.leaseNs() / RENEWALS_PER_LEASE;
+        checkHealth(nowNs);
+        if (own.role() == SiteRole.PRIMARY) {
+            permit(own, mirrored);
+            lagMs = mirrored == null ? -1 : measureLag(own.committed(), mirrored);
+        }
+    }
+
+    private void permit(SiteStatus own, @Nullable LogPoint mirrored) {
+        SiteAuthority authority = context.group().authority();
+        long base = own.committed().bytes();
+        // Unless writes are to be refused, the limit moves on before they reach it. The voters
+        // then deny an automatic failover until the mirror has caught up.
+        if (mirrored != null
+                && (limits.refusesWrites() || base - mirrored.bytes() < limits.lagBytesMax() / 2)) {
+            base = mirrored.bytes();
+        }
+        long bytesLimit = base + limits.lagBytesMax();
+        if (lease != null) {
+            lease.renew(own.epoch(), bytesLimit, authority::permit);
+        } else if (limits.refusesWrites()) {
+            authority.permit(new SiteAuthority.Permit(own.epoch().number(), 0, bytesLimit));
+        }
+    }
+
+    private long measureLag(LogPoint own, LogPoint mirrored) {
+        long bytes = own.bytes() - mirrored.bytes();
+        if (bytes >= limits.lagBytesMax() / 2) {
+            raise(
+                    "DR_LAG",
+                    bytes,
+                    "The mirror is %s bytes behind, at least half of dr.lag.bytesMax. Check the link and the mirror's disks."
+                            .formatted(bytes));
+        }
+        LogSource.Read next = context.group().source().read(mirrored, 1, 0);
+        if (next.match() != LogSource.Match.PREFIX) {
+            return -1;
+        }
+        return next.records().isEmpty()
+                ? 0
+                : Math.max(0, System.currentTimeMillis() - next.records().getFirst().storeTimeMs());
+    }
+
+    private void checkHealth(long nowNs) {
+        DisasterRecovery.LinkState link =
+                new LinkStates(context.options(), context.topology()).of(context.name());
+        if (link.state().equals(LinkStates.MIRRORING) && link.detail().isEmpty()) {
+            healthyNs = nowNs;
+        } else if (nowNs - healthyNs > ALARM_DELAY_NS) {
+            raise("DR_LINK", 0, "The DR link is " + link.state() + ". " + link.detail());
+        }
+    }
+
+    private void raise(String kind, long value, String message) {
+        context.group()
+                .alarms()
+                .raise(
+                        new ReplicaAlarm(kind, context.options().peerSite(), value, message),
+                        ALARM_MS);
+    }
+}

@@ -1,0 +1,181 @@
+package io.waystation.drlink;
+
+import io.waystation.drlink.protocol.Bandwidth;
+import io.waystation.drlink.protocol.RemoteNode;
+import io.waystation.spi.Check;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.site.MirrorSeed;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Moves one replica through the phases of a {@link MirrorSeed}, in step with the other replicas of
+ * its site. The member with the lowest node id downloads the snapshot from the primary and the
+ * others copy it from there, so it crosses the link once. For one thread.
+ */
+final class Seeding {
+    private final LinkContext context;
+    private final MirrorSeed seed;
+    private @Nullable SnapshotDownload download;
+    private boolean hasBegun;
+
+    Seeding(LinkContext context) {
+        this.context = context;
+        this.seed = context.group().seed();
+    }
+
+    /** Performs the next step if it is due, and returns whether the replica is being seeded. */
+    boolean step(Runnable progressed) {
+        MirrorSeed.Progress own = seed.progress();
+        List<Sighting> replicas =
+                context.topology().replicas(context.options().site(), context.name());
+        switch (own.phase()) {
+            case NONE, INSTALLED -> {
+                if (!needsSnapshot(replicas)) {
+                    return false;
+                }
+                download(replicas, progressed);
+            }
+            case STAGED -> {
+                requireAllMembers(replicas);
+                if (replicas.stream()
+                        .allMatch(
+                                replica ->
+                                        holdsSnapshot(replica)
+                                                && idOf(replica) == own.snapshotId())) {
+                    seed.retire();
+                } else if (holder(replicas)
+                        .filter(first -> idOf(first) != own.snapshotId())
+                        .isPresent()) {
+                    seed.begin();
+                }
+            }
+            case RETIRED -> installWhenAllHaveRetired(own, replicas);
+        }
+        return true;
+    }
+
+    private void installWhenAllHaveRetired(MirrorSeed.Progress own, List<Sighting> replicas) {
+        List<MirrorSeed.Progress> all =
+                replicas.stream().map(replica -> replica.group().seed()).toList();
+        if (!all.contains(new MirrorSeed.Progress(MirrorSeed.Phase.INSTALLED, own.snapshotId()))) {
+            requireAllMembers(replicas);
+            if (!all.stream().allMatch(own::equals)) {
+                return;
+            }
+        }
+        seed.install();
+    }
+
+    private boolean needsSnapshot(List<Sighting> replicas) {
+        return context.group()
+                .status()
+                .filter(
+                        own ->
+                                own.role() == SiteRole.STALE
+                                        || (own.committed().position() == 0
+                                                && holder(replicas).isPresent()))
+                .isPresent();
+    }
+
+    private void download(List<Sighting> replicas, Runnable progressed) {
+        if (!hasBegun) {
+            seed.begin();
+            hasBegun = true;
+        }
+        SnapshotDownload current = download == null ? startDownload(replicas) : download;
+        if (current == null) {
+            return;
+        }
+        download = current;
+        try {
+            if (current.resume(progressed)) {
+                seed.stage(current.snapshotId());
+                reset();
+            }
+        } catch (WaystationException e) {
+            if (e.category() != Category.RETRY || hasSourceBeenReplaced(current)) {
+                reset();
+            }
+            throw e;
+        }
+    }
+
+    /** A download survives a cut link, but not the loss of the node that has the snapshot. */
+    private boolean hasSourceBeenReplaced(SnapshotDownload current) {
+        return context.peer().filter(peer -> !peer.remote().equals(current.source())).isPresent();
+    }
+
+    private void reset() {
+        download = null;
+        hasBegun = false;
+    }
+
+    private @Nullable SnapshotDownload startDownload(List<Sighting> replicas) {
+        requireAllMembers(replicas);
+        Optional<Sighting> holder = holder(replicas);
+        if (holder.isPresent()) {
+            RemoteNode neighbour = holder.get().remote();
+            return new SnapshotDownload(
+                    context, neighbour, neighbour.stagedSnapshot(context.name()), new Bandwidth(0));
+        }
+        if (!Collections.min(context.group().members()).equals(context.options().node())) {
+            return null;
+        }
+        Sighting primary = context.requirePeer();
+        SiteStatus own = context.status();
+        Check.input(
+                primary.status().epoch().logId() == own.epoch().logId()
+                        && primary.status().featureLevel() <= own.featureLevel(),
+                "Site %s has an unrelated log or a higher feature level",
+                primary.node().site());
+        return new SnapshotDownload(
+                context,
+                primary.remote(),
+                primary.remote().createSnapshot(context.name()),
+                context.bandwidth());
+    }
+
+    private void requireAllMembers(List<Sighting> replicas) {
+        Set<NodeId> present =
+                replicas.stream()
+                        .map(replica -> replica.node().node())
+                        .collect(Collectors.toCollection(TreeSet::new));
+        if (!present.contains(context.options().node())
+                || !replicas.stream()
+                        .allMatch(
+                                replica -> Set.copyOf(replica.group().members()).equals(present))) {
+            throw new WaystationException(
+                    Category.RETRY,
+                    "Seeding needs the replicas %s to run, to be in dr.nodes and to agree on broker.groups; found %s"
+                            .formatted(context.group().members(), present));
+        }
+    }
+
+    private static Optional<Sighting> holder(List<Sighting> replicas) {
+        return replicas.stream()
+                .filter(Seeding::holdsSnapshot)
+                .min(Comparator.comparing(replica -> replica.node().node()));
+    }
+
+    private static boolean holdsSnapshot(Sighting replica) {
+        MirrorSeed.Phase phase = replica.group().seed().phase();
+        return phase == MirrorSeed.Phase.STAGED || phase == MirrorSeed.Phase.RETIRED;
+    }
+
+    private static long idOf(Sighting replica) {
+        return replica.group().seed().snapshotId();
+    }
+}

@@ -1,0 +1,35 @@
+package io.waystation.drlink;
+
+import io.waystation.drlink.protocol.GroupReport;
+import io.waystation.drlink.protocol.NodeReport;
+import io.waystation.drlink.protocol.RemoteNode;
+import io.waystation.spi.site.SiteEpoch;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+
+import java.util.Objects;
+
+/**
+ * The latest report on one replica.
+ *
+ * @param isReachable whether the node responded to the latest poll
+ */
+record Sighting(RemoteNode remote, NodeReport node, GroupReport group, boolean isReachable) {
+    boolean isOpen() {
+        return group.status() != null;
+    }
+
+    /** Returns the status of an open replica. */
+    SiteStatus status() {
+        return Objects.requireNonNull(group.status());
+    }
+
+    boolean isPrimary() {
+        return isOpen() && status().role() == SiteRole.PRIMARY;
+    }
+
+    /** Returns whether the replica is a mirror in this epoch. */
+    boolean mirrors(SiteEpoch epoch) {
+        return isOpen() && status().role() == SiteRole.MIRROR && status().epoch().equals(epoch);
+    }
+}

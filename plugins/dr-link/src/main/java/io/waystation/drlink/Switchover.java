@@ -1,0 +1,128 @@
+package io.waystation.drlink;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.LogSource;
+import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Hands a group to the other site; runs on the primary's master. The only durable step is one
+ * record. After a failure before it this site resumes; after it, the other site takes over as soon
+ * as it has fetched that record.
+ */
+record Switchover(LinkContext context) {
+    /** The broker resumes writes after this time even if the plugin has been stopped. */
+    static final long PAUSE_MS = 30_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
+    private static final long STEP_TIMEOUT_MS = 15_000;
+
+    DisasterRecovery.Transition run() {
+        context.topology().refresh();
+        SiteStatus own = context.status();
+        Sighting mirror = context.requirePeer();
+        String target = mirror.node().site();
+        Check.input(
+                own.role() == SiteRole.PRIMARY && mirror.mirrors(own.epoch()),
+                "Site %s is not mirroring group %s; see 'waystation dr status'",
+                target,
+                context.name());
+        Check.input(
+                own.featureLevel() == mirror.status().featureLevel(),
+                "The sites are at different feature levels; finalize the upgrade at both");
+        awaitMirror(mirror, own.committed());
+        LogSource.Digest digest = handOver(mirror);
+        int epoch = own.epoch().number() + 1;
+        LOG.info(
+                "Group {} is handed to site {} in epoch {}: {}",
+                context.name(),
+                target,
+                epoch,
+                digest);
+        awaitTakeover(mirror, epoch);
+        return new DisasterRecovery.Transition(
+                context.name(),
+                target,
+                epoch,
+                true,
+                digest.position(),
+                Map.of(context.options().site(), digest, target, digest));
+    }
+
+    /** Returns the digest that both sites had. */
+    private LogSource.Digest handOver(Sighting mirror) {
+        SiteAuthority authority = context.group().authority();
+        LogPoint end = Workers.await(authority.pause(PAUSE_MS));
+        try {
+            LogSource.Digest own = context.group().source().digest();
+            awaitMirror(mirror, end);
+            LogSource.Digest theirs =
+                    context.workers()
+                            .retry(STEP_TIMEOUT_MS, () -> mirror.remote().digest(context.name()));
+            Check.input(
+                    own.equals(theirs),
+                    "The switchover of group %s was cancelled because the sites differ: primary %s,"
+                            + " mirror %s",
+                    context.name(),
+                    own,
+                    theirs);
+            Workers.await(authority.assign(mirror.node().site(), end));
+            return own;
+        } finally {
+            authority.resume();
+        }
+    }
+
+    private void awaitMirror(Sighting mirror, LogPoint end) {
+        await(
+                mirror,
+                status -> status.committed().position() >= end.position(),
+                "The switchover of group %s was cancelled because the mirror did not catch up"
+                        .formatted(context.name()));
+    }
+
+    private void awaitTakeover(Sighting mirror, int epoch) {
+        SiteStatus taken =
+                await(
+                        mirror,
+                        status -> status.epoch().number() >= epoch && status.obstacle().isEmpty(),
+                        "Group %s was handed to site %s, which has not confirmed yet. It takes over when the link works; if it is lost, fail over to site %s"
+                                .formatted(
+                                        context.name(),
+                                        mirror.node().site(),
+                                        context.options().site()));
+        context.group().authority().observe(epoch, taken.isMaster() ? taken.address() : "");
+    }
+
+    private SiteStatus await(Sighting mirror, Predicate<SiteStatus> condition, String failure) {
+        try {
+            return context.workers()
+                    .retry(
+                            STEP_TIMEOUT_MS,
+                            () ->
+                                    mirror.remote().report().groups().stream()
+                                            .filter(group -> group.name().equals(context.name()))
+                                            .flatMap(group -> Stream.ofNullable(group.status()))
+                                            .filter(condition)
+                                            .findFirst()
+                                            .orElseThrow(
+                                                    () ->
+                                                            new WaystationException(
+                                                                    Category.RETRY, "timed out")));
+        } catch (WaystationException e) {
+            throw new WaystationException(Category.RETRY, failure + " (" + e.getMessage() + ")", e);
+        }
+    }
+}

@@ -1,0 +1,215 @@
+package io.waystation.drlink;
+
+import io.waystation.drlink.lease.Ballot;
+import io.waystation.drlink.lease.SiteQuorum;
+import io.waystation.drlink.lease.Vote;
+import io.waystation.drlink.net.LinkClient;
+import io.waystation.drlink.net.LinkKeys;
+import io.waystation.drlink.protocol.NodeReport;
+import io.waystation.drlink.protocol.RemoteNode;
+import io.waystation.spi.Check;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Polls the nodes of both sites and the witness, and keeps their latest reports. Thread-safe. */
+final class Topology implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Topology.class);
+    private static final long POLL_INTERVAL_MS = 250;
+
+    /** A deposed master may not know it yet; its successor has at least as much of the log. */
+    private static final Comparator<Sighting> BY_PROGRESS =
+            Comparator.comparingLong(sighting -> sighting.status().committed().position());
+
+    private final List<Peer> peers = new ArrayList<>();
+
+    Topology(LinkOptions options, LinkKeys keys) {
+        options.sites()
+                .forEach(
+                        (site, addresses) ->
+                                addresses.forEach(
+                                        address ->
+                                                peers.add(
+                                                        new Peer(
+                                                                site,
+                                                                new LinkClient(address, keys)))));
+        InetSocketAddress witness = options.witness();
+        if (witness != null) {
+            peers.add(new Peer(LinkOptions.WITNESS, new LinkClient(witness, keys)));
+        }
+    }
+
+    void start(Workers workers) {
+        peers.forEach(
+                peer ->
+                        workers.repeat(
+                                "dr-poll-" + peer.remote.client(), POLL_INTERVAL_MS, peer::poll));
+    }
+
+    /** Polls the nodes now and waits for them, except for those whose last poll timed out. */
+    void refresh() {
+        peers.stream()
+                .filter(peer -> !peer.hasTimedOut)
+                .map(peer -> CompletableFuture.runAsync(peer::poll, Thread::startVirtualThread))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    SortedSet<GroupName> groups() {
+        return peers.stream()
+                .flatMap(Peer::sightings)
+                .map(sighting -> sighting.group().name())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the reachable replicas of a group at a site. */
+    List<Sighting> replicas(String site, GroupName group) {
+        return known(site, group).filter(Sighting::isReachable).toList();
+    }
+
+    /** Returns the reachable master of a group at a site. */
+    Optional<Sighting> master(String site, GroupName group) {
+        return replicas(site, group).stream()
+                .filter(sighting -> sighting.isOpen() && sighting.status().isMaster())
+                .max(BY_PROGRESS);
+    }
+
+    Sighting requireMaster(String site, GroupName group) {
+        return master(site, group)
+                .orElseThrow(() -> new WaystationException(Category.RETRY, noMaster(site, group)));
+    }
+
+    /** Returns the master, or else the most advanced replica that has ever reported. */
+    Optional<Sighting> lastKnown(String site, GroupName group) {
+        return master(site, group)
+                .or(() -> known(site, group).filter(Sighting::isOpen).max(BY_PROGRESS));
+    }
+
+    String noMaster(String site, GroupName group) {
+        return "Site %s has no reachable master of group %s%s"
+                .formatted(site, group, failure(site).map(text -> ". " + text).orElse(""));
+    }
+
+    /** Returns why a node of a site is unreachable, if one is. */
+    Optional<String> failure(String site) {
+        return at(site).map(Peer::failure).filter(text -> !text.isEmpty()).findFirst();
+    }
+
+    /**
+     * Returns the voters on the lease of a primary whose mirror is at a site; nothing without a
+     * witness.
+     */
+    Optional<SiteQuorum> quorum(String mirrorSite) {
+        return at(LinkOptions.WITNESS)
+                .findFirst()
+                .map(
+                        witness ->
+                                new SiteQuorum(
+                                        witness,
+                                        at(mirrorSite)
+                                                .map(SiteQuorum.Member.class::cast)
+                                                .toList()));
+    }
+
+    private Stream<Peer> at(String site) {
+        return peers.stream().filter(peer -> peer.site.equals(site));
+    }
+
+    private Stream<Sighting> known(String site, GroupName group) {
+        return at(site).flatMap(Peer::sightings)
+                .filter(sighting -> sighting.group().name().equals(group));
+    }
+
+    @Override
+    public void close() {
+        peers.forEach(peer -> peer.remote.client().close());
+    }
+
+    private static final class Peer implements SiteQuorum.Member {
+        private final String site;
+        private final RemoteNode remote;
+        private @Nullable NodeReport report;
+        private String failure;
+        private volatile boolean hasTimedOut;
+        private long polledNs = System.nanoTime();
+
+        Peer(String site, LinkClient client) {
+            this.site = site;
+            this.remote = new RemoteNode(client);
+            this.failure = "No response from " + client + " yet";
+        }
+
+        void poll() {
+            long startNs = System.nanoTime();
+            try {
+                NodeReport received = remote.report();
+                Check.input(
+                        received.site().equals(site),
+                        "The node at %s belongs to site %s, not %s: check dr.nodes and dr.witness",
+                        remote.client(),
+                        received.site(),
+                        site);
+                update(startNs, received, "");
+                hasTimedOut = false;
+            } catch (WaystationException e) {
+                update(startNs, null, String.valueOf(e.getMessage()));
+                hasTimedOut = e.getCause() instanceof SocketTimeoutException;
+            }
+        }
+
+        private synchronized void update(
+                long startNs, @Nullable NodeReport received, String newFailure) {
+            if (startNs - polledNs < 0) {
+                return;
+            }
+            if (newFailure.isEmpty() != failure.isEmpty()) {
+                LOG.info(
+                        "Site {}: {}",
+                        site,
+                        newFailure.isEmpty() ? "connected to " + remote.client() : newFailure);
+            }
+            polledNs = startNs;
+            failure = newFailure;
+            report = received == null ? report : received;
+        }
+
+        synchronized String failure() {
+            return failure;
+        }
+
+        synchronized Stream<Sighting> sightings() {
+            NodeReport latest = report;
+            boolean isReachable = failure.isEmpty();
+            return latest == null
+                    ? Stream.empty()
+                    : latest.groups().stream()
+                            .map(group -> new Sighting(remote, latest, group, isReachable));
+        }
+
+        @Override
+        public CompletableFuture<Vote> ask(Ballot ballot) {
+            if (!failure().isEmpty()) {
+                return CompletableFuture.completedFuture(Vote.UNREACHABLE);
+            }
+            return CompletableFuture.supplyAsync(
+                            () -> remote.vote(ballot), Thread::startVirtualThread)
+                    .exceptionally(e -> Vote.UNREACHABLE);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.waystation.drlink.lease;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * The voters on one primary's lease. Thread-safe and non-blocking.
+ *
+ * @param mirrorNodes all nodes of the mirror site
+ */
+public record SiteQuorum(Member witness, List<Member> mirrorNodes) {
+    /** A connection to a voter. */
+    @FunctionalInterface
+    public interface Member {
+        /**
+         * Sends a ballot. The result always completes normally, if need be as {@code UNREACHABLE}.
+         */
+        CompletableFuture<Vote> ask(Ballot ballot);
+    }
+
+    /** Requests a lease, and reports the witness's and the mirror site's vote; either suffices. */
+    void grant(Ballot ballot, Consumer<Vote> votes) {
+        var unusedWitness = witness.ask(ballot).thenAccept(votes);
+        var unusedMirror = majority(ballot).thenAccept(votes);
+    }
+
+    /**
+     * Ends an epoch; the mirror may be promoted if the result is {@code ACCEPTED}. The probe comes
+     * first so that the loss of only the link or only the witness revokes nothing.
+     *
+     * @param bytes see {@link Ballot#bytes}
+     */
+    public CompletableFuture<Vote> revoke(long logId, int epoch, long bytes) {
+        Ballot revoke = new Ballot(Ballot.Motion.REVOKE, logId, epoch, bytes);
+        return majority(new Ballot(Ballot.Motion.PROBE, logId, epoch, bytes))
+                .thenCompose(vote -> ifAccepted(vote, witness, revoke))
+                .thenCompose(vote -> ifAccepted(vote, this::majority, revoke));
+    }
+
+    private static CompletableFuture<Vote> ifAccepted(Vote vote, Member next, Ballot ballot) {
+        return vote == Vote.ACCEPTED ? next.ask(ballot) : CompletableFuture.completedFuture(vote);
+    }
+
+    private CompletableFuture<Vote> majority(Ballot ballot) {
+        CompletableFuture<Vote> result = new CompletableFuture<>();
+        AtomicInteger accepted = new AtomicInteger();
+        AtomicInteger refused = new AtomicInteger();
+        int needed = mirrorNodes.size() / 2 + 1;
+        for (Member node : mirrorNodes) {
+            var unused =
+                    node.ask(ballot)
+                            .thenAccept(
+                                    vote -> {
+                                        boolean decides =
+                                                vote == Vote.ACCEPTED
+                                                        ? accepted.incrementAndGet() >= needed
+                                                        : refused.incrementAndGet()
+                                                                > mirrorNodes.size() - needed;
+                                        if (decides) {
+                                            result.complete(vote);
+                                        }
+                                    });
+        }
+        return result;
+    }
+}

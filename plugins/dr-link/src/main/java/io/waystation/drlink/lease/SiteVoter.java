@@ -1,0 +1,89 @@
+package io.waystation.drlink.lease;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Grants and revokes site leases; runs on the witness and on every node of both sites. Thread-safe.
+ */
+public final class SiteVoter {
+    /** A voter waits a tenth longer than the lease lasts, which covers clock drift. */
+    private static final int MARGIN_DIVISOR = 10;
+
+    private final VoteStore store;
+    private final LongSupplier clockNs;
+    private final long promiseNs;
+    private final long startNs;
+    private final Map<Long, Seat> seats = new ConcurrentHashMap<>();
+
+    /** Creates a voter. It assumes that its predecessor granted a lease just now. */
+    public SiteVoter(VoteStore store, LongSupplier clockNs, long leaseNs) {
+        this.store = store;
+        this.clockNs = clockNs;
+        this.promiseNs = leaseNs + leaseNs / MARGIN_DIVISOR;
+        this.startNs = clockNs.getAsLong();
+    }
+
+    /** Decides on a ballot; blocks until the decision is durable. */
+    public Vote vote(Ballot ballot) {
+        return seats.computeIfAbsent(ballot.logId(), Seat::new).vote(ballot);
+    }
+
+    private final class Seat {
+        private final long logId;
+        private VoteStore.Promise promise;
+        private long grantedNs = startNs;
+
+        Seat(long logId) {
+            this.logId = logId;
+            this.promise = store.read(logId);
+        }
+
+        synchronized Vote vote(Ballot ballot) {
+            if (ballot.epoch() < promise.epoch()) {
+                return Vote.EPOCH_ENDED;
+            }
+            VoteStore.Promise current =
+                    ballot.epoch() == promise.epoch()
+                            ? promise
+                            : new VoteStore.Promise(ballot.epoch(), false, 0);
+            return ballot.motion() == Ballot.Motion.GRANT
+                    ? grant(ballot, current)
+                    : revoke(ballot, current);
+        }
+
+        private Vote grant(Ballot ballot, VoteStore.Promise current) {
+            if (current.isRevoked()) {
+                return Vote.EPOCH_ENDED;
+            }
+            save(
+                    new VoteStore.Promise(
+                            ballot.epoch(), false, Math.max(current.bytesLimit(), ballot.bytes())));
+            grantedNs = clockNs.getAsLong();
+            return Vote.ACCEPTED;
+        }
+
+        private Vote revoke(Ballot ballot, VoteStore.Promise current) {
+            if (!current.isRevoked() && clockNs.getAsLong() - grantedNs < promiseNs) {
+                return Vote.LEASED;
+            }
+            // A voter without a record may have lost its disk, and with it a higher limit.
+            long granted = promise.epoch() == 0 ? Ballot.ANY_LOSS : current.bytesLimit();
+            if (granted > ballot.bytes()) {
+                return Vote.LOSS_UNBOUNDED;
+            }
+            if (ballot.motion() == Ballot.Motion.REVOKE) {
+                save(new VoteStore.Promise(ballot.epoch(), true, current.bytesLimit()));
+            }
+            return Vote.ACCEPTED;
+        }
+
+        private void save(VoteStore.Promise next) {
+            if (!next.equals(promise)) {
+                store.write(logId, next);
+                promise = next;
+            }
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.waystation.drlink.net;
+
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * Sends requests to one node. Concurrent requests use separate, pooled connections. Thread-safe.
+ */
+public final class LinkClient implements AutoCloseable {
+    private static final int CONNECT_TIMEOUT_MS = 5_000;
+    private static final long IDLE_NS_MAX =
+            TimeUnit.MILLISECONDS.toNanos(LinkServer.IDLE_TIMEOUT_MS / 2);
+
+    private final InetSocketAddress address;
+    private final LinkKeys keys;
+    private final OpenSockets sockets = new OpenSockets();
+    private final Deque<Pooled> idle = new ConcurrentLinkedDeque<>();
+
+    private record Pooled(Socket plain, SSLSocket secured, long usedNs) {}
+
+    /** Creates a client; the host name is resolved again for each connection. */
+    public LinkClient(InetSocketAddress address, LinkKeys keys) {
+        this.address = address;
+        this.keys = keys;
+    }
+
+    /**
+     * Sends a request and waits for the response.
+     *
+     * @param timeoutMs the longest time without a byte from the node
+     * @throws WaystationException {@code RETRY} if the connection fails, in which case the request
+     *     may have been executed; otherwise as the node's handler failed
+     */
+    public PacketReader call(Consumer<PacketWriter> request, int timeoutMs) {
+        PacketWriter packet = new PacketWriter().number(LinkFrames.VERSION);
+        request.accept(packet);
+        PacketReader response = exchange(packet, timeoutMs);
+        long outcome = response.number();
+        if (outcome != LinkFrames.SUCCESS) {
+            throw new WaystationException(
+                    outcome == LinkFrames.RETRY ? Category.RETRY : Category.ERROR, response.text());
+        }
+        return response;
+    }
+
+    private PacketReader exchange(PacketWriter request, int timeoutMs) {
+        Pooled pooled = takeIdle();
+        Socket plain = pooled == null ? new Socket() : pooled.plain;
+        try {
+            SSLSocket secured = pooled == null ? connect(plain) : pooled.secured;
+            secured.setSoTimeout(timeoutMs);
+            LinkFrames.write(secured, request);
+            PacketReader response = LinkFrames.read(secured, LinkFrames.RESPONSE_BYTES_MAX);
+            idle.addFirst(new Pooled(plain, secured, System.nanoTime()));
+            return response;
+        } catch (IOException e) {
+            sockets.discard(plain);
+            // The other connections to this node have most likely failed too.
+            for (Pooled other = idle.pollFirst(); other != null; other = idle.pollFirst()) {
+                sockets.discard(other.plain);
+            }
+            String hint =
+                    e instanceof SSLHandshakeException
+                            ? "; check the certificates in dr.tls.keystore on both nodes"
+                            : "";
+            throw new WaystationException(
+                    Category.RETRY, "No response from " + this + ": " + e + hint, e);
+        }
+    }
+
+    private @Nullable Pooled takeIdle() {
+        Pooled pooled = idle.pollFirst();
+        while (pooled != null && System.nanoTime() - pooled.usedNs > IDLE_NS_MAX) {
+            sockets.discard(pooled.plain);
+            pooled = idle.pollFirst();
+        }
+        return pooled;
+    }
+
+    private SSLSocket connect(Socket plain) throws IOException {
+        sockets.add(plain);
+        plain.connect(
+                new InetSocketAddress(address.getHostString(), address.getPort()),
+                CONNECT_TIMEOUT_MS);
+        plain.setSoTimeout(CONNECT_TIMEOUT_MS);
+        return keys.secure(plain, true);
+    }
+
+    @Override
+    public void close() {
+        sockets.close();
+    }
+
+    @Override
+    public String toString() {
+        return address.getHostString() + ":" + address.getPort();
+    }
+}

@@ -1,0 +1,52 @@
+package io.waystation.drlink.net;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.function.BiConsumer;
+
+/** Builds a request or response; big-endian. Not thread-safe. */
+public final class PacketWriter {
+    private ByteBuffer buffer = ByteBuffer.allocate(256);
+
+    /** Appends an int64. */
+    public PacketWriter number(long value) {
+        room(Long.BYTES).putLong(value);
+        return this;
+    }
+
+    /** Appends a boolean as a number. */
+    public PacketWriter flag(boolean value) {
+        return number(value ? 1 : 0);
+    }
+
+    /** Appends the length and the remaining bytes of a buffer, which is left unchanged. */
+    public PacketWriter bytes(ByteBuffer value) {
+        number(value.remaining());
+        room(value.remaining()).put(value.duplicate());
+        return this;
+    }
+
+    /** Appends a string as UTF-8 bytes. */
+    public PacketWriter text(String value) {
+        return bytes(StandardCharsets.UTF_8.encode(value));
+    }
+
+    /** Appends a count and the elements. */
+    public <T> PacketWriter list(Collection<T> values, BiConsumer<PacketWriter, T> element) {
+        number(values.size());
+        values.forEach(value -> element.accept(this, value));
+        return this;
+    }
+
+    ByteBuffer content() {
+        return buffer.duplicate().flip();
+    }
+
+    private ByteBuffer room(int bytes) {
+        if (buffer.remaining() < bytes) {
+            buffer = ByteBuffer.allocate(2 * buffer.position() + bytes).put(buffer.flip());
+        }
+        return buffer;
+    }
+}

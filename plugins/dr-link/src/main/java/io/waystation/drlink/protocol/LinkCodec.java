@@ -1,0 +1,160 @@
+package io.waystation.drlink.protocol;
+
+import io.waystation.drlink.lease.Ballot;
+import io.waystation.drlink.net.PacketReader;
+import io.waystation.drlink.net.PacketWriter;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.LogSource;
+import io.waystation.spi.site.MirrorSeed;
+import io.waystation.spi.site.SiteEpoch;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Encodes and decodes the values in link messages. Each writer is followed by its reader. */
+public final class LinkCodec {
+    private LinkCodec() {}
+
+    public static void putPoint(PacketWriter out, LogPoint point) {
+        out.number(point.position())
+                .number(point.crc())
+                .number(point.messages())
+                .number(point.bytes());
+    }
+
+    public static LogPoint point(PacketReader in) {
+        return new LogPoint(in.number(), in.integer(), in.number(), in.number());
+    }
+
+    public static void putBallot(PacketWriter out, Ballot ballot) {
+        out.text(ballot.motion().name())
+                .number(ballot.logId())
+                .number(ballot.epoch())
+                .number(ballot.bytes());
+    }
+
+    public static Ballot ballot(PacketReader in) {
+        return new Ballot(in.constant(Ballot.Motion.class), in.number(), in.integer(), in.number());
+    }
+
+    public static void putRead(PacketWriter out, LogSource.Read read) {
+        out.text(read.match().name())
+                .list(read.records(), (to, record) -> to.bytes(record.bytes()));
+    }
+
+    static LogSource.Read read(PacketReader in) {
+        return new LogSource.Read(
+                in.constant(LogSource.Match.class), in.list(from -> BatchRecord.of(from.bytes())));
+    }
+
+    public static void putDigest(PacketWriter out, LogSource.Digest digest) {
+        out.number(digest.position())
+                .number(digest.queues())
+                .text(digest.offsets())
+                .text(digest.state());
+    }
+
+    static LogSource.Digest digest(PacketReader in) {
+        return new LogSource.Digest(in.number(), in.number(), in.text(), in.text());
+    }
+
+    public static void putManifest(PacketWriter out, SnapshotManifest manifest) {
+        out.number(manifest.id())
+                .list(manifest.files(), (to, file) -> to.text(file.path()).number(file.length()));
+    }
+
+    static SnapshotManifest manifest(PacketReader in) {
+        return new SnapshotManifest(
+                in.number(),
+                in.list(from -> new SnapshotManifest.Item(from.text(), from.number())));
+    }
+
+    public static void putTransition(PacketWriter out, DisasterRecovery.Transition done) {
+        out.list(
+                done.digests().entrySet(),
+                (to, site) -> putDigest(to.text(site.getKey()), site.getValue()));
+        out.text(done.group().value())
+                .text(done.primary())
+                .number(done.epoch())
+                .flag(done.changed())
+                .number(done.position());
+    }
+
+    static DisasterRecovery.Transition transition(PacketReader in) {
+        Map<String, LogSource.Digest> digests = new TreeMap<>();
+        in.list(from -> Map.entry(from.text(), digest(from)))
+                .forEach(site -> digests.put(site.getKey(), site.getValue()));
+        return new DisasterRecovery.Transition(
+                new GroupName(in.text()), in.text(), in.integer(), in.flag(), in.number(), digests);
+    }
+
+    public static void putReport(PacketWriter out, NodeReport report) {
+        out.text(report.site())
+                .text(report.node().value())
+                .flag(report.hasWitness())
+                .list(report.groups(), LinkCodec::putGroup);
+    }
+
+    static NodeReport report(PacketReader in) {
+        return new NodeReport(
+                in.text(), new NodeId(in.text()), in.flag(), in.list(LinkCodec::group));
+    }
+
+    private static void putGroup(PacketWriter out, GroupReport group) {
+        out.text(group.name().value()).list(group.members(), (to, node) -> to.text(node.value()));
+        SiteStatus status = group.status();
+        out.flag(status != null);
+        if (status != null) {
+            putStatus(out, status);
+        }
+        out.text(group.seed().phase().name())
+                .number(group.seed().snapshotId())
+                .number(group.lagMs())
+                .text(group.problem());
+    }
+
+    private static GroupReport group(PacketReader in) {
+        return new GroupReport(
+                new GroupName(in.text()),
+                in.list(from -> new NodeId(from.text())),
+                in.flag() ? status(in) : null,
+                new MirrorSeed.Progress(in.constant(MirrorSeed.Phase.class), in.number()),
+                in.number(),
+                in.text());
+    }
+
+    private static void putStatus(PacketWriter out, SiteStatus status) {
+        SiteEpoch epoch = status.epoch();
+        out.text(status.role().name());
+        out.number(epoch.logId()).number(epoch.number()).text(epoch.primary());
+        out.number(epoch.position()).number(epoch.forkPosition()).number(epoch.parentPosition());
+        putPoint(out, status.committed());
+        out.flag(status.isMaster())
+                .text(status.obstacle())
+                .text(status.address())
+                .number(status.featureLevel());
+    }
+
+    private static SiteStatus status(PacketReader in) {
+        return new SiteStatus(
+                in.constant(SiteRole.class),
+                new SiteEpoch(
+                        in.number(),
+                        in.integer(),
+                        in.text(),
+                        in.number(),
+                        in.number(),
+                        in.number()),
+                point(in),
+                in.flag(),
+                in.text(),
+                in.text(),
+                in.integer());
+    }
+}

@@ -1,0 +1,106 @@
+package io.waystation.drlink.protocol;
+
+import io.waystation.drlink.lease.Ballot;
+import io.waystation.drlink.lease.Vote;
+import io.waystation.drlink.net.LinkClient;
+import io.waystation.drlink.net.PacketReader;
+import io.waystation.drlink.net.PacketWriter;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.LogSource;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The requests that one node serves. Thread-safe; methods block and fail as {@link LinkClient#call}
+ * does.
+ */
+public record RemoteNode(LinkClient client) {
+    private static final int SHORT_TIMEOUT_MS = 5_000;
+    private static final int READ_TIMEOUT_MS = 15_000;
+    private static final int PROCEDURE_TIMEOUT_MS = 120_000;
+    private static final int SNAPSHOT_TIMEOUT_MS = 600_000;
+
+    /** Returns the node's current report. */
+    public NodeReport report() {
+        return LinkCodec.report(
+                client.call(out -> out.text(Operation.REPORT.name()), SHORT_TIMEOUT_MS));
+    }
+
+    /** Sends a ballot to the node's voter. */
+    public Vote vote(Ballot ballot) {
+        return client.call(
+                        out -> LinkCodec.putBallot(out.text(Operation.VOTE.name()), ballot),
+                        SHORT_TIMEOUT_MS)
+                .constant(Vote.class);
+    }
+
+    /** Fetches the records after a point; the node waits briefly if there are none. */
+    public LogSource.Read fetch(GroupName group, LogPoint after, Bandwidth bandwidth) {
+        PacketReader response =
+                client.call(
+                        out ->
+                                LinkCodec.putPoint(
+                                        begin(out, Operation.FETCH, group)
+                                                .number(bandwidth.requestBytes()),
+                                        after),
+                        READ_TIMEOUT_MS);
+        bandwidth.charge(response.wireBytes());
+        return LinkCodec.read(response);
+    }
+
+    /** Returns the digest of the node's replica. */
+    public LogSource.Digest digest(GroupName group) {
+        return LinkCodec.digest(call(Operation.DIGEST, group, READ_TIMEOUT_MS));
+    }
+
+    /** Has a primary write a new snapshot. */
+    public SnapshotManifest createSnapshot(GroupName group) {
+        return LinkCodec.manifest(call(Operation.CREATE_SNAPSHOT, group, SNAPSHOT_TIMEOUT_MS));
+    }
+
+    /** Lists the snapshot that a mirror's replica has staged. */
+    public SnapshotManifest stagedSnapshot(GroupName group) {
+        return LinkCodec.manifest(call(Operation.STAGED_SNAPSHOT, group, READ_TIMEOUT_MS));
+    }
+
+    /** Reads a part of the file with this index in a snapshot's manifest. */
+    public ByteBuffer readFile(
+            GroupName group, long snapshotId, int file, long offset, Bandwidth bandwidth) {
+        PacketReader response =
+                client.call(
+                        out ->
+                                begin(out, Operation.READ_FILE, group)
+                                        .number(snapshotId)
+                                        .number(file)
+                                        .number(offset)
+                                        .number(bandwidth.requestBytes()),
+                        READ_TIMEOUT_MS);
+        bandwidth.charge(response.wireBytes());
+        return response.bytes();
+    }
+
+    /** Has the primary's master hand the group to the other site. */
+    public DisasterRecovery.Transition switchover(GroupName group) {
+        return LinkCodec.transition(call(Operation.SWITCHOVER, group, PROCEDURE_TIMEOUT_MS));
+    }
+
+    /** Has the mirror's master promote its site. */
+    public DisasterRecovery.Transition failover(GroupName group) {
+        return LinkCodec.transition(call(Operation.FAILOVER, group, PROCEDURE_TIMEOUT_MS));
+    }
+
+    /** Has the mirror's master mark its log as stale. */
+    public void reseed(GroupName group) {
+        call(Operation.RESEED, group, PROCEDURE_TIMEOUT_MS);
+    }
+
+    private PacketReader call(Operation operation, GroupName group, int timeoutMs) {
+        return client.call(out -> begin(out, operation, group), timeoutMs);
+    }
+
+    private static PacketWriter begin(PacketWriter out, Operation operation, GroupName group) {
+        return out.text(operation.name()).text(group.value());
+    }
+}

@@ -1,0 +1,267 @@
+package io.waystation.simulation.cluster;
+
+import io.waystation.broker.client.BrokerOptions;
+import io.waystation.broker.client.HostedGroup;
+import io.waystation.broker.client.NodeServices;
+import io.waystation.broker.client.NodeThreads;
+import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.broker.replica.QuarantineFolder;
+import io.waystation.broker.single.SingleReplicationStrategy;
+import io.waystation.drlink.DrLink;
+import io.waystation.nameserver.LocalNameServer;
+import io.waystation.replication.masterslave.SyncStrategy;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.access.AccessRules;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.replication.GroupOptions;
+import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.ZoneNetworks;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteGroup;
+import io.waystation.spi.site.SiteStatus;
+import io.waystation.spi.transport.NodeTransport;
+import io.waystation.store.lmdb.LmdbGroupStoreProvider;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** One site of {@link TwoSites}: real brokers, stores and links in this JVM. */
+final class LinkedSite implements AutoCloseable {
+    static final GroupName GROUP = ThreeBrokers.GROUP;
+
+    final String name;
+    final List<NodeId> nodes;
+    final LocalNameServer nameServer = new LocalNameServer();
+    final OneVoter controller;
+    SiteSetup setup;
+    ClusterFeatures features = ClusterFeatures.latest();
+
+    private final TwoSites sites;
+    private final String strategy;
+    private final MemoryNetwork network;
+    private final NodeThreads threads = new NodeThreads();
+    private final Map<NodeId, HostedGroup> groups = new TreeMap<>();
+    private final Map<NodeId, DrLink> links = new TreeMap<>();
+
+    LinkedSite(TwoSites sites, String name, String strategy) {
+        this.sites = sites;
+        this.name = name;
+        this.strategy = strategy;
+        nodes =
+                IntStream.rangeClosed(1, strategy.equals("single") ? 1 : 3)
+                        .mapToObj(i -> new NodeId(name + i))
+                        .toList();
+        network = new MemoryNetwork(Set.copyOf(nodes));
+        controller = new OneVoter(GROUP, nodes);
+        setup = new SiteSetup(name, "a", true, TimeUnit.HOURS.toMillis(1), false);
+    }
+
+    void start() {
+        startBrokers();
+        startLinks();
+    }
+
+    void startBrokers() {
+        nodes.forEach(this::startBroker);
+    }
+
+    void startLinks() {
+        groups.keySet().forEach(this::startLink);
+    }
+
+    void startLink(NodeId node) {
+        List<SiteGroup> replicas = List.of(replica(node));
+        links.put(node, new DrLink(sites.linkOptions(node, name), TwoSites.KEYS, () -> replicas));
+    }
+
+    void startBroker(NodeId node) {
+        network.heal(node);
+        controller.heal(node);
+        NodeTransport transport = network.transport(node);
+        HostedGroup group =
+                new HostedGroup(
+                        options(node),
+                        new NodeServices(
+                                new LmdbGroupStoreProvider(
+                                        Map.of(
+                                                "store.state.bytesMax",
+                                                64L << 20,
+                                                "store.segment.bytes",
+                                                1L << 20,
+                                                "store.journal.firstFileBytes",
+                                                1L << 20,
+                                                "store.journal.fileBytes",
+                                                2L << 20)),
+                                nameServer.registry(),
+                                new ClientZones("", () -> ZoneNetworks.NONE),
+                                () -> AccessRules.NONE,
+                                transport,
+                                controller.of(node),
+                                new ThreadEnvironment(
+                                        (task, failure) -> failure.printStackTrace(), features),
+                                threads,
+                                setup),
+                        endpoint -> {});
+        List.of(
+                        new SingleReplicationStrategy(),
+                        new SyncStrategy(),
+                        ReplicatedBrokersTest.raft(transport))
+                .forEach(group::attach);
+        groups.put(node, group);
+    }
+
+    private BrokerOptions options(NodeId node) {
+        GroupOptions patient = new GroupOptions(2, GroupOptions.DEFAULT.belowMinimum(), 10_000);
+        return new BrokerOptions(
+                node,
+                "default",
+                "DefaultCluster",
+                GROUP,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                "127.0.0.1",
+                directory(node),
+                strategy,
+                new BrokerOptions.Replicas(
+                        nodes.size() == 1 ? List.of() : nodes,
+                        nodes.indexOf(node) + 1,
+                        patient,
+                        64 << 20,
+                        true),
+                new GroupSetup.Topics(true, 1),
+                GroupSetup.Retention.FOREVER,
+                new GroupSetup.Pending(
+                        List.of(1_000L),
+                        3_600_000,
+                        1 << 20,
+                        new GroupSetup.Transactions(6_000, 30_000, 15, 3_600_000)));
+    }
+
+    Path directory(NodeId node) {
+        return sites.directory.resolve(node.value()).resolve(GROUP.value());
+    }
+
+    void stopLinks() {
+        links.values().parallelStream().forEach(DrLink::close);
+        links.clear();
+    }
+
+    void stop() {
+        stopLinks();
+        nodes.forEach(controller::cut);
+        List.copyOf(groups.keySet()).forEach(this::stop);
+    }
+
+    /** Stops a node without a hand-over. */
+    void stop(NodeId node) {
+        Optional.ofNullable(links.remove(node)).ifPresent(DrLink::close);
+        controller.cut(node);
+        network.cut(node);
+        controller.endLease(node, 0);
+        groups.remove(node).close();
+    }
+
+    DisasterRecovery link() {
+        return links.values().iterator().next();
+    }
+
+    DisasterRecovery.LinkState state() {
+        return link().status().getFirst();
+    }
+
+    SiteGroup replica(NodeId node) {
+        return groups.get(node).site();
+    }
+
+    Stream<SiteGroup> replicas() {
+        return groups.values().stream().map(HostedGroup::site);
+    }
+
+    NodeId master() {
+        return sites.awaitValue(
+                "a master at " + name,
+                () ->
+                        groups.keySet().stream()
+                                .filter(
+                                        node ->
+                                                replica(node)
+                                                        .status()
+                                                        .filter(SiteStatus::isMaster)
+                                                        .isPresent())
+                                .findFirst());
+    }
+
+    SiteStatus status() {
+        return sites.awaitValue("an open master at " + name, () -> replica(master()).status());
+    }
+
+    /** Sends to this site's master once, without forwarding. */
+    RemotingCommand trySend(String body) throws Exception {
+        try (RawClient client = new RawClient(status().address())) {
+            return client.send(TwoSites.TOPIC, body);
+        }
+    }
+
+    /** Sends numbered messages, each until it is acknowledged, and returns them by offset. */
+    Map<Long, String> send(String prefix, int count) {
+        Map<Long, String> sent = new TreeMap<>();
+        sites.await(
+                count + " sends at " + name,
+                () -> {
+                    try (RawClient client = new RawClient(status().address())) {
+                        while (sent.size() < count) {
+                            String body = prefix + " " + sent.size();
+                            RemotingCommand response = client.send(TwoSites.TOPIC, body);
+                            if (response.code() != ResponseCode.SUCCESS) {
+                                return false;
+                            }
+                            sent.put(RawClient.offset(response), body);
+                        }
+                        return true;
+                    }
+                });
+        return sent;
+    }
+
+    Map<Long, String> read() throws Exception {
+        try (RawClient client = new RawClient(status().address())) {
+            return client.read(TwoSites.TOPIC, 0);
+        }
+    }
+
+    long quarantined(NodeId node) {
+        return new QuarantineFolder(directory(node).resolve(QuarantineFolder.NAME), 0)
+                .list().stream().mapToLong(tail -> tail.messages()).sum();
+    }
+
+    @Override
+    public String toString() {
+        return replicas()
+                        .map(replica -> replica.status() + " " + replica.seed().progress() + "\n")
+                        .collect(Collectors.joining())
+                + (links.isEmpty() ? "" : link().status() + "\n");
+    }
+
+    @Override
+    public void close() {
+        stop();
+        threads.close();
+        nameServer.close();
+        controller.close();
+        network.close();
+    }
+}

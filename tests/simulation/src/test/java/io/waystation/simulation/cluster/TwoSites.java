@@ -1,0 +1,201 @@
+package io.waystation.simulation.cluster;
+
+import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.drill.cluster.FreePorts;
+import io.waystation.drill.cluster.SharedLinkKey;
+import io.waystation.drill.cluster.TcpRelay;
+import io.waystation.drlink.DrLink;
+import io.waystation.drlink.LinkOptions;
+import io.waystation.drlink.net.LinkKeys;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Sites a and b with one group and an optional witness. Traffic between sites passes relays. */
+final class TwoSites implements AutoCloseable {
+    static final String TOPIC = "T";
+    static final LinkKeys KEYS = newKeys();
+    static final long LEASE_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final NodeId WITNESS = new NodeId("w");
+    private static final long WAIT_S = Long.getLong("waystation.waitS", 180);
+
+    final Path directory;
+    final LinkedSite a;
+    final LinkedSite b;
+    LinkOptions.Limits limits = new LinkOptions.Limits(256 << 20, false, 0, LEASE_NS);
+
+    private final Map<NodeId, Integer> ports = new HashMap<>();
+    private final Map<String, TcpRelay> relays = new HashMap<>();
+    private DrLink witness;
+
+    TwoSites(Path directory, String strategyA, String strategyB) throws IOException {
+        this.directory = directory;
+        a = new LinkedSite(this, "a", strategyA);
+        b = new LinkedSite(this, "b", strategyB);
+        List<NodeId> all =
+                Stream.of(a.nodes, b.nodes, List.of(WITNESS)).flatMap(List::stream).toList();
+        int port = FreePorts.row(all.size());
+        for (NodeId node : all) {
+            ports.put(node, port);
+            relays.put("a>" + node, new TcpRelay(port));
+            relays.put("b>" + node, new TcpRelay(port++));
+        }
+    }
+
+    static LinkKeys newKeys() {
+        try {
+            Path keys = Files.createTempDirectory("link-keys");
+            SharedLinkKey key = SharedLinkKey.create(keys);
+            LinkKeys loaded = LinkKeys.load(key.keyStore(), key.passwordFile());
+            for (Path path : List.of(key.keyStore(), key.passwordFile(), keys)) {
+                Files.delete(path);
+            }
+            return loaded;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Call before the sites are started. */
+    void addWitness() {
+        witness =
+                new DrLink(
+                        new LinkOptions(
+                                WITNESS,
+                                LinkOptions.WITNESS,
+                                address(WITNESS),
+                                Map.of(),
+                                null,
+                                directory.resolve("w"),
+                                limits),
+                        KEYS,
+                        List::of);
+        for (LinkedSite site : List.of(a, b)) {
+            site.setup = new SiteSetup(site.name, "a", true, site.setup.startupWaitMs(), true);
+        }
+    }
+
+    void start() {
+        a.start();
+        b.start();
+        awaitMirrored();
+    }
+
+    InetSocketAddress address(NodeId node) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(node));
+    }
+
+    LinkOptions linkOptions(NodeId node, String site) {
+        Function<NodeId, InetSocketAddress> route =
+                to ->
+                        to.value().startsWith(site)
+                                ? address(to)
+                                : new InetSocketAddress(
+                                        InetAddress.getLoopbackAddress(),
+                                        relays.get(site + ">" + to).port());
+        return new LinkOptions(
+                node,
+                site,
+                address(node),
+                Map.of(
+                        "a",
+                        a.nodes.stream().map(route).toList(),
+                        "b",
+                        b.nodes.stream().map(route).toList()),
+                witness == null ? null : route.apply(WITNESS),
+                directory.resolve(node + "-votes"),
+                limits);
+    }
+
+    /** Drops all traffic between two of a, b and w. */
+    void cut(String first, String second) {
+        relays.forEach(
+                (route, relay) -> {
+                    if (route.startsWith(first + ">" + second)
+                            || route.startsWith(second + ">" + first)) {
+                        Stream.of(TcpRelay.Direction.values()).forEach(relay::hold);
+                        relay.reset();
+                    }
+                });
+    }
+
+    void heal() {
+        relays.values().forEach(TcpRelay::pass);
+    }
+
+    void delay(long ms) {
+        relays.values().forEach(relay -> relay.delay(ms));
+    }
+
+    /** Waits until the link works and all running replicas of both sites have the same digest. */
+    void awaitMirrored() {
+        await(
+                "equal sites",
+                () -> {
+                    Stream.of(a, b).forEach(site -> site.controller.endOrphanedLease());
+                    try {
+                        return Stream.concat(a.replicas(), b.replicas())
+                                                .map(replica -> replica.source().digest())
+                                                .distinct()
+                                                .count()
+                                        == 1
+                                && Stream.of(a, b)
+                                        .map(LinkedSite::state)
+                                        .allMatch(
+                                                link ->
+                                                        link.state().equals("mirroring")
+                                                                && link.detail().isEmpty());
+                    } catch (WaystationException closedOrChanging) {
+                        return false;
+                    }
+                });
+    }
+
+    void await(String what, Callable<Boolean> condition) {
+        awaitValue(what, () -> Optional.of(condition.call()).filter(isMet -> isMet));
+    }
+
+    <T> T awaitValue(String what, Callable<Optional<T>> probe) {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
+        try {
+            while (System.nanoTime() - deadlineNs < 0) {
+                Optional<T> value = probe.call();
+                if (value.isPresent()) {
+                    return value.get();
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+            }
+        } catch (Exception e) {
+            throw new AssertionError("Failed while waiting for " + what, e);
+        }
+        throw new AssertionError("Timed out waiting for " + what + "\n" + a + b);
+    }
+
+    @Override
+    public void close() throws IOException {
+        a.close();
+        b.close();
+        if (witness != null) {
+            witness.close();
+        }
+        for (TcpRelay relay : relays.values()) {
+            relay.close();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.waystation.simulation.site;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.drill.cluster.FreePorts;
+import io.waystation.drill.cluster.SharedLinkKey;
+import io.waystation.drlink.net.LinkClient;
+import io.waystation.drlink.net.LinkKeys;
+import io.waystation.drlink.net.LinkServer;
+import io.waystation.drlink.net.PacketWriter;
+import io.waystation.spi.WaystationException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.function.Consumer;
+
+class LinkPortTest {
+    private static final int TIMEOUT_MS = 60_000;
+
+    @Test
+    void servesOnlyTrustedPeersAndSurvivesBadRequests(@TempDir Path ours, @TempDir Path theirs)
+            throws Exception {
+        SharedLinkKey own = SharedLinkKey.create(ours);
+        SharedLinkKey other = SharedLinkKey.create(theirs);
+        InetSocketAddress address =
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.row(1));
+        try (LinkServer server =
+                        new LinkServer(address, load(own), (in, out) -> out.text(in.text()));
+                LinkClient member = new LinkClient(address, load(own));
+                LinkClient distrusting = new LinkClient(address, load(other));
+                LinkClient untrusted = new LinkClient(address, loadTrusting(other, own))) {
+            assertFails("check the certificates", distrusting, out -> out.text("hello"));
+            assertFails("No response", untrusted, out -> out.text("hello"));
+            assertFails("Malformed", member, out -> out.number(99));
+            assertFails("No response", member, out -> out.text("x".repeat(100_000)));
+            assertEquals("hello", member.call(out -> out.text("hello"), TIMEOUT_MS).text());
+        }
+        assertThrows(
+                WaystationException.class,
+                () -> LinkKeys.load(own.keyStore(), other.passwordFile()));
+    }
+
+    private static void assertFails(
+            String reason, LinkClient client, Consumer<PacketWriter> request) {
+        String message =
+                assertThrows(WaystationException.class, () -> client.call(request, TIMEOUT_MS))
+                        .getMessage();
+        assertTrue(message.contains(reason), message);
+    }
+
+    private static LinkKeys load(SharedLinkKey key) {
+        return LinkKeys.load(key.keyStore(), key.passwordFile());
+    }
+
+    private static LinkKeys loadTrusting(SharedLinkKey key, SharedLinkKey trusted)
+            throws Exception {
+        KeyStore store = KeyStore.getInstance(key.keyStore().toFile(), password(key));
+        store.setCertificateEntry(
+                "server",
+                KeyStore.getInstance(trusted.keyStore().toFile(), password(trusted))
+                        .getCertificate("dr-link"));
+        try (OutputStream out = Files.newOutputStream(key.keyStore())) {
+            store.store(out, password(key));
+        }
+        return load(key);
+    }
+
+    private static char[] password(SharedLinkKey key) throws IOException {
+        return Files.readString(key.passwordFile()).strip().toCharArray();
+    }
+}

@@ -1,0 +1,94 @@
+package io.waystation.simulation.site;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.drlink.lease.VoteFiles;
+import io.waystation.drlink.lease.VoteStore;
+import io.waystation.simulation.Seeds;
+import io.waystation.simulation.site.LeaseSimulation.Bug;
+import io.waystation.simulation.site.LeaseSimulation.Cable;
+import io.waystation.spi.WaystationException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+
+class SiteLeaseTest {
+    private static final int SEEDS = Boolean.getBoolean("waystation.full") ? 2_000 : 100;
+
+    @Test
+    void onlyOneSiteWritesAndTheLossIsBounded() {
+        List<Boolean> promotions =
+                Seeds.run(
+                        SEEDS,
+                        seed -> {
+                            LeaseSimulation run =
+                                    new LeaseSimulation(seed, Bug.NONE)
+                                            .withRandomFaults()
+                                            .runSeconds(400);
+                            assertEquals(Set.of(), run.violations);
+                            return run.isPromoted;
+                        });
+        assertTrue(Collections.frequency(promotions, true) >= promotions.size() / 10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "VOTES_NOT_DURABLE,both sites write",
+        "PROMISE_TOO_SHORT,both sites write",
+        "WITNESS_NOT_ASKED,both sites write",
+        "LOSS_NOT_CHECKED,too much is lost"
+    })
+    void aPlantedBugIsFound(Bug bug, String violation) {
+        assertTrue(
+                LongStream.rangeClosed(1, 100)
+                        .anyMatch(
+                                seed ->
+                                        new LeaseSimulation(seed, bug)
+                                                .withRandomFaults()
+                                                .runSeconds(400)
+                                                .violations
+                                                .contains(violation)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Cable.class)
+    void oneLostConnectionChangesNothing(Cable cable) {
+        LeaseSimulation run = new LeaseSimulation(1, Bug.NONE).cut(cable).runSeconds(120);
+        assertFalse(run.isPromoted);
+        assertEquals(0, run.refusedWrites);
+    }
+
+    @Test
+    void anIsolatedPrimaryIsReplaced() {
+        assertTrue(
+                new LeaseSimulation(1, Bug.NONE)
+                        .cut(Cable.PRIMARY_MIRROR, Cable.PRIMARY_WITNESS)
+                        .runSeconds(30)
+                        .isPromoted);
+    }
+
+    @Test
+    void voteFilesKeepTheirReleasedFormat(@TempDir Path directory) throws IOException {
+        VoteFiles files = new VoteFiles(directory);
+        VoteStore.Promise promise = new VoteStore.Promise(3, true, 99);
+        files.write(255, promise);
+        assertEquals("1 3 true 99\n", Files.readString(directory.resolve("ff")));
+        assertEquals(promise, files.read(255));
+        Files.writeString(directory.resolve("ff"), "1 3 tr");
+        assertThrows(WaystationException.class, () -> files.read(255));
+    }
+}
