@@ -236,11 +236,12 @@ final class DeclaredSettings {
                                     + " 0: no bound."),
                     whole(
                             "broker.retention.diskPercent",
-                            new ValueType.Whole(1, 100),
-                            85,
+                            new ValueType.Whole(0, 100),
+                            0,
                             ComponentPid.BROKER,
-                            "Share of the disk in use beyond which the oldest messages are deleted."
-                                    + " 100: no bound."),
+                            "Disk use in percent beyond which the oldest messages are deleted, read"
+                                    + " or not. 0: only consumed messages are deleted, beyond 85 %."
+                                    + " 100: disk use deletes nothing."),
                     whole(
                             "broker.retention.pendingBytes",
                             new ValueType.Whole(0, Long.MAX_VALUE),

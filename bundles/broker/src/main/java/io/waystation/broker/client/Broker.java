@@ -344,7 +344,8 @@ public final class Broker implements AutoCloseable {
     private DiskUsage diskUsage() {
         try {
             FileStore disk = Files.getFileStore(options.folder());
-            return new DiskUsage(disk.getTotalSpace(), disk.getUsableSpace());
+            return DiskUsage.of(
+                    disk.getTotalSpace(), disk.getUnallocatedSpace(), disk.getUsableSpace());
         } catch (IOException e) {
             // The store will say so itself when it can no longer write.
             return DiskUsage.UNLIMITED;

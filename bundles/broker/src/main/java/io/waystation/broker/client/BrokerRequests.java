@@ -28,6 +28,7 @@ final class BrokerRequests implements RequestHandler {
     private final MemberProcessor members;
     private final ReplyProcessor replies;
     private final RuntimeProcessor runtime;
+    private final RetentionProcessor retention;
     private final ReplicationProcessor replication;
     private final JmsProcessor jms;
 
@@ -58,6 +59,7 @@ final class BrokerRequests implements RequestHandler {
         this.members = new MemberProcessor(context, sessions);
         this.replies = new ReplyProcessor(context, sessions);
         this.runtime = new RuntimeProcessor(context);
+        this.retention = new RetentionProcessor(context.engine().retentionControl());
         this.pops = pops;
         this.assignments = new AssignmentProcessor(context, sessions);
     }
@@ -139,6 +141,7 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, RequestCode.CLEAN_UNUSED_TOPIC ->
                     // The store leaves nothing of the kind behind.
                     channel.respond(request.response(ResponseCode.SUCCESS));
+            case RequestCode.CONTROL_RETENTION -> retention.handle(channel, request);
             case RequestCode.DELETE_EXPIRED_COMMITLOG -> runtime.trim(channel, request);
             case RequestCode.INVOKE_BROKER_TO_RESET_OFFSET -> moves.reset(channel, request);
             case RequestCode.CLONE_GROUP_OFFSET -> moves.copy(channel, request);

@@ -61,8 +61,10 @@ public @interface BrokerSettings {
     /** Size of the log beyond which the oldest messages go; 0 = no bound. */
     long broker_retention_bytes() default 0;
 
-    /** Percent of the disk in use beyond which the oldest messages go; 100 = no bound. */
-    int broker_retention_diskPercent() default 85;
+    /**
+     * Disk use beyond which the oldest messages are deleted; 0 = only consumed ones; 100 = none.
+     */
+    int broker_retention_diskPercent() default 0;
 
     /** Of messages that wait and are kept beyond the rest of their part of the log. */
     long broker_retention_pendingBytes() default 4L << 30;

@@ -3,6 +3,7 @@ package io.waystation.broker.client;
 import io.waystation.broker.group.GroupStatus;
 import io.waystation.broker.group.Names;
 import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.YoungQueues;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.RemotingCommand;
@@ -19,8 +20,6 @@ import java.util.function.ToLongFunction;
 
 /** Answers requests about offsets: of consumer groups and of queues. Thread-safe. */
 final class OffsetProcessor {
-    /** With no more than this behind its first message a topic is young: groups begin at 0. */
-    private static final long YOUNG_BYTES = 4L << 30;
 
     private static final String OFFSET = "offset";
 
@@ -51,8 +50,7 @@ final class OffsetProcessor {
             return;
         }
         QueueIndex queue = context.view().queue(topic, header.queueId());
-        boolean isEmpty = queue.minOffset() == queue.nextOffset();
-        if (queue.minOffset() > 0 || isEmpty || !header.setZeroIfNotFound()) {
+        if (!header.setZeroIfNotFound()) {
             channel.respond(unknown(request));
         } else {
             context.read(
@@ -60,8 +58,9 @@ final class OffsetProcessor {
                     request,
                     () ->
                             channel.respond(
-                                    isYoung(queue)
-                                            ? request.response(ResponseCode.SUCCESS).add(OFFSET, 0)
+                                    startsAtFirst(header.consumerGroup(), queue)
+                                            ? request.response(ResponseCode.SUCCESS)
+                                                    .add(OFFSET, queue.minOffset())
                                             : unknown(request)));
         }
     }
@@ -89,9 +88,17 @@ final class OffsetProcessor {
                 ResponseCode.QUERY_NOT_FOUND, "the consumer group has no offset here yet");
     }
 
-    private boolean isYoung(QueueIndex queue) {
-        long first = first(queue, StoredMessage::physicalOffset);
-        return first >= 0 && context.view().storeStatus().appliedPosition() - first < YOUNG_BYTES;
+    /**
+     * A push consumer also gets the start of an empty queue: it would otherwise request the maximum
+     * offset next, and skip what has arrived in between. Other consumers show applications the
+     * result.
+     */
+    private boolean startsAtFirst(String group, QueueIndex queue) {
+        ConsumerSession session = sessions.consumers(group);
+        boolean isPush =
+                session != null && session.data().consumeType().equals("CONSUME_PASSIVELY");
+        return (isPush || queue.minOffset() < queue.nextOffset())
+                && YoungQueues.isYoung(queue, context.view().storeStatus());
     }
 
     void update(RemotingChannel channel, RemotingCommand request) {

@@ -104,6 +104,9 @@ final class RuntimeProcessor {
         table.put("brokerVersion", Integer.toString(RemotingCommand.VERSION));
         table.put("commitLogMinOffset", Long.toString(store.trimmedPosition()));
         table.put("commitLogMaxOffset", Long.toString(store.appliedPosition()));
+        table.put(
+                "waystation.unreadDeleted",
+                Long.toString(context.engine().retentionControl().unreadDeleted()));
         table.put("commitLogDirCapacity", capacity(disk));
         table.put(
                 "commitLogDiskRatio",
@@ -186,7 +189,7 @@ final class RuntimeProcessor {
         line(text, "autoCreateSubscriptionGroup", true);
         line(text, "defaultTopicQueueNums", setup.topics().queues());
         line(text, "fileReservedTime", context.engine().retention().ageMsMax() / MS_PER_HOUR);
-        line(text, "diskMaxUsedSpaceRatio", setup.retention().diskPercentMax());
+        line(text, "diskMaxUsedSpaceRatio", setup.retention().diskPercent());
         line(text, "maxMessageSize", SendProcessor.BODY_BYTES_MAX);
         line(text, "traceTopicEnable", true);
         line(text, "enablePropertyFilter", true);

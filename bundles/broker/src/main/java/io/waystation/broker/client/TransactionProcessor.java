@@ -18,6 +18,8 @@ import io.waystation.wire.net.RemotingChannel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.ByteBuffer;
+
 /**
  * Ends transactions as producers say, on I/O threads; asks them when they do not, on the group's.
  */
@@ -54,8 +56,15 @@ final class TransactionProcessor {
                                 header.commitLogOffset(),
                                 header.producerGroup(),
                                 outcome == SysFlag.TRANSACTION_COMMIT,
-                                header.fromTransactionCheck()),
+                                header.fromTransactionCheck(),
+                                half -> identifies(header, half)),
                         new End(channel, request, header.producerGroup()));
+    }
+
+    /** Clients return the half message's unique key as message id, transaction id or both. */
+    private static boolean identifies(EndTransactionRequestHeader header, ByteBuffer half) {
+        String key = new StoredMessage().wrap(half, 0).property(PropertyName.UNIQ_KEY);
+        return key == null || key.equals(header.messageId()) || key.equals(header.transactionId());
     }
 
     /** Producers send this one-way: what became of it is said in the log. */

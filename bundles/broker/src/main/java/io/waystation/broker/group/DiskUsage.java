@@ -1,25 +1,38 @@
 package io.waystation.broker.group;
 
 /**
- * Room on the file system that holds a group's store, in bytes.
+ * Space on the file system that holds a group's store, in bytes.
  *
- * @param usable what can still be written
+ * @param total used plus usable space
+ * @param usable what this process can still write
  */
 public record DiskUsage(long total, long usable) {
-    private static final long ALMOST_FULL_BYTES = 1L << 30;
-    private static final int ALMOST_FULL_PART = 20;
+    private static final long RESERVE_BYTES_MAX = 1L << 30;
+    private static final int RESERVE_DIVISOR = 20;
 
-    /** Plenty: for stores that are not on a disk. */
+    /** For stores that are not on a disk. */
     public static final DiskUsage UNLIMITED = new DiskUsage(Long.MAX_VALUE, Long.MAX_VALUE);
 
-    /** How much can be written until a twentieth, or a GiB, is left; negative when it is less. */
-    long spareBytes() {
-        return usable - Math.min(total / ALMOST_FULL_PART, ALMOST_FULL_BYTES);
+    /**
+     * Counts as {@code df} does: blocks that the file system reserves are neither used nor free.
+     */
+    public static DiskUsage of(long size, long unallocated, long usable) {
+        return new DiskUsage(size - unallocated + usable, usable);
     }
 
-    /** By how much more than this share of the disk is in use; not positive when it is not. */
+    /** Returns the space that new messages may not take: 5 %, at most 1 GiB. */
+    long reserveBytes() {
+        return Math.min(total / RESERVE_DIVISOR, RESERVE_BYTES_MAX);
+    }
+
+    int percent() {
+        return (int) Math.round(100.0 * (total - usable) / total);
+    }
+
+    /**
+     * Returns by how much the used space exceeds a share of the disk; not positive if it does not.
+     */
     long bytesOver(int percent) {
-        long used = total - usable;
-        return used - total / 100 * percent;
+        return total - usable - total / 100 * percent;
     }
 }

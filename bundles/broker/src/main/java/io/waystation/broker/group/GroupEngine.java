@@ -94,7 +94,7 @@ public final class GroupEngine {
                 new Participation(setup, store.log(), environment, executor, eras, events, duties);
         view = new GroupView(state, store);
         overlay = new Overlay(state, store);
-        disk = new DiskGuard(setup.disk(), store);
+        disk = new DiskGuard(setup.disk(), store, participation.alarms());
         OpenOffsets openOffsets = new OpenOffsets();
         pipeline =
                 new BatchPipeline(
@@ -114,7 +114,7 @@ public final class GroupEngine {
                         pipeline,
                         topics,
                         new MessageEncoder(setup.storeHost(), setup.cluster()),
-                        environment.random(),
+                        environment,
                         setup.pending().transactions(),
                         disk);
         locks = new LockWriter(state, overlay, pipeline, clock);
@@ -130,11 +130,15 @@ public final class GroupEngine {
                                 clock, environment.random(), this::post, events::onPopExpired));
         retention =
                 new RetentionWriter(
-                        setup, participation::retention, waiting, events, store, pipeline, clock);
+                        new RetentionWriter.Parts(state, waiting, store, pipeline, disk, events),
+                        setup,
+                        participation,
+                        environment);
         pending =
                 new PendingWriter(
                         new PendingWriter.Parts(waiting, overlay, pipeline, sends, topics, events),
                         setup.pending().transactions(),
+                        retention.clockGuard(),
                         executor,
                         clock,
                         this::post);
@@ -269,7 +273,7 @@ public final class GroupEngine {
     public void trimExpired(Completion completion) {
         post(
                 () -> {
-                    retention.check(disk.look());
+                    retention.check();
                     pipeline.completeLater(completion);
                 },
                 completion::refused);
@@ -278,6 +282,11 @@ public final class GroupEngine {
     /** Messages that wait: for their time, or for the end of their transaction. */
     public PendingWriter pending() {
         return pending;
+    }
+
+    /** Returns the retention commands for operators. */
+    public RetentionControl retentionControl() {
+        return new RetentionControl(retention, this::post);
     }
 
     /** Returns the holds that limit how far the log is trimmed. */
@@ -442,10 +451,10 @@ public final class GroupEngine {
         site.update();
         participation.obey();
         pops.tick();
-        DiskUsage usage = disk.look();
+        disk.look();
         ticks++;
-        if (ticks % TICKS_PER_RETENTION == 0 || retention.isCutShort()) {
-            run(() -> retention.check(usage), refusal -> {});
+        if (ticks % TICKS_PER_RETENTION == 0 || retention.isUrgent()) {
+            run(retention::check, refusal -> {});
         }
         pending.tick();
         executor.schedule(TICK_NS, this::tick);
@@ -471,6 +480,7 @@ public final class GroupEngine {
             pipeline.start(master, term, store.log().bounds().endPosition(), state.lastTimeMs());
             locks.start();
             pops.start();
+            retention.start();
             pending.start();
             events.onMaster(term);
         }

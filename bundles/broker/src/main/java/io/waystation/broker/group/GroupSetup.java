@@ -46,10 +46,24 @@ public record GroupSetup(
      * @param ageMsMax messages older than this go; 0 for no such bound
      * @param bytesMax of the log, beyond which the oldest goes; 0 for no such bound
      * @param diskPercentMax of the disk in use, beyond which the oldest goes if that can help; 100
-     *     for no such bound
+     *     for no such bound; or {@link #CONSUMED_ONLY}
      */
     public record Retention(long ageMsMax, long bytesMax, int diskPercentMax) {
+        /** The default for {@code diskPercentMax}: disk pressure deletes only consumed messages. */
+        public static final int CONSUMED_ONLY = 0;
+
         public static final Retention FOREVER = new Retention(0, 0, 100);
+
+        private static final int CONSUMED_DISK_PERCENT = 85;
+
+        boolean deletesUnreadForSpace() {
+            return diskPercentMax != CONSUMED_ONLY && diskPercentMax < 100;
+        }
+
+        /** Returns the disk use in percent beyond which messages are deleted. */
+        public int diskPercent() {
+            return diskPercentMax == CONSUMED_ONLY ? CONSUMED_DISK_PERCENT : diskPercentMax;
+        }
 
         /** By the names of the configuration document, which does not have all of it. */
         public Map<String, String> asMap() {

@@ -1,5 +1,6 @@
 package io.waystation.broker.group;
 
+import io.waystation.broker.group.retention.RetentionCheckpoint;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
@@ -14,10 +15,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -29,7 +32,7 @@ final class GroupState {
 
     /** The known entry kinds above {@link EntryKind#HOLE}; all up to it are known. */
     private static final Set<Integer> LATER_KINDS =
-            Set.of(EntryKind.JMS_STATE, EntryKind.JMS_PAYLOAD, EntryKind.SITE);
+            Set.of(EntryKind.JMS_STATE, EntryKind.JMS_PAYLOAD, EntryKind.SITE, EntryKind.RETENTION);
 
     private final Map<String, TopicSettings> topics = new ConcurrentHashMap<>();
     private final Map<Integer, TopicSettings> topicsByNumber = new ConcurrentHashMap<>();
@@ -129,6 +132,22 @@ final class GroupState {
         return Collections.unmodifiableCollection(offsets.keySet());
     }
 
+    /**
+     * Returns, by topic number, the consumer groups that have an offset in a queue of the topic.
+     */
+    Map<Integer, Set<String>> consumerGroupsByTopic() {
+        Map<Integer, Set<String>> byTopic = new HashMap<>();
+        offsets.forEach(
+                (group, queues) -> {
+                    for (long queue : queues.keySet()) {
+                        byTopic.computeIfAbsent(
+                                        (int) (queue >>> Integer.SIZE), none -> new TreeSet<>())
+                                .add(group);
+                    }
+                });
+        return byTopic;
+    }
+
     @Nullable String lockOwner(QueueKey key) {
         return locks.get(key);
     }
@@ -220,6 +239,7 @@ final class GroupState {
                     pending.apply(entry, changes);
             case EntryKind.JMS_STATE -> JmsEntries.apply(entry.body(), changes);
             case EntryKind.TRIM -> trimPosition = entry.body().getLong();
+            case EntryKind.RETENTION -> RetentionCheckpoint.apply(entry.body(), changes);
             case EntryKind.STRATEGY -> applyStrategy(entry, changes);
             default -> {
                 // A message or a hole: the store knows what to do with it.

@@ -84,6 +84,24 @@ final class OffsetWriter {
                 });
     }
 
+    /**
+     * Starts the consumer groups of a topic at the beginning of the queues that are added to it.
+     * Without an offset they would start at the end, and skip what arrives before they notice.
+     */
+    void startInAddedQueues(TopicSettings topic, int readQueues) {
+        for (String group : overlay.consumerGroups(topic)) {
+            for (int id = topic.readQueues(); id < readQueues; id++) {
+                long queue = topic.queue(id);
+                QueueKey key = new QueueKey(group, queue);
+                if (open.get(group, queue) == null
+                        && overlay.offset(key) == null
+                        && overlay.popNext(key) == null) {
+                    take(group, queue, overlay.minOffset(queue));
+                }
+            }
+        }
+    }
+
     /** Forgets where a consumer group is, everywhere. */
     void forget(String group) {
         takeNoted();

@@ -58,6 +58,16 @@ final class Overlay {
         return offsets.contains(key) ? offsets.get(key) : state.offset(key.group(), key.queue());
     }
 
+    /** Returns the consumer groups that have an applied offset in a queue of the topic. */
+    Set<String> consumerGroups(TopicSettings topic) {
+        return state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of());
+    }
+
+    /** Returns the offset of the first readable message of a queue, as applied. */
+    long minOffset(long queue) {
+        return store.queue(queue).minOffset();
+    }
+
     /** The queues in which a consumer group may have an offset. */
     Set<Long> queuesWithOffset(String group) {
         Set<Long> queues = new HashSet<>(state.offsets(group).keySet());

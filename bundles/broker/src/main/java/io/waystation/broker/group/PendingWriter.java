@@ -2,6 +2,7 @@ package io.waystation.broker.group;
 
 import io.waystation.broker.group.PendingState.Waiting;
 import io.waystation.broker.group.Refusal.Reason;
+import io.waystation.broker.group.retention.ClockGuard;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchBuilder;
@@ -32,6 +33,7 @@ public final class PendingWriter {
     private final TopicWriter topics;
     private final GroupSetup.Transactions rules;
     private final NodeClock clock;
+    private final ClockGuard clockGuard;
     private final GroupEvents events;
     private final Posts posts;
     private final DueRunner timers;
@@ -50,6 +52,7 @@ public final class PendingWriter {
     PendingWriter(
             Parts parts,
             GroupSetup.Transactions rules,
+            ClockGuard clockGuard,
             SerialExecutor executor,
             NodeClock clock,
             Posts posts) {
@@ -61,6 +64,7 @@ public final class PendingWriter {
         this.events = parts.events;
         this.rules = rules;
         this.clock = clock;
+        this.clockGuard = clockGuard;
         this.posts = posts;
         timers = new DueRunner(state.timers(), parts, executor, clock, this::deliver, this::wake);
         checks = new DueRunner(state.halves(), parts, executor, clock, this::check, this::wake);
@@ -132,6 +136,10 @@ public final class PendingWriter {
                             "no such message waits: it was delivered or recalled before"));
             return;
         }
+        if (due.timeMs() <= pipeline.open(END_LENGTH).storeTimeMs()) {
+            // After another message in one record, RecordMessages would take it for a delivery.
+            pipeline.seal();
+        }
         writeEnd(pipeline.open(END_LENGTH), EntryKind.TIMER_END, due);
         pipeline.complete(completion);
     }
@@ -161,7 +169,7 @@ public final class PendingWriter {
                         || half.letter() != StateKeys.HALF
                         || overlay.isEnded(command.position());
         PendingMessage message = isOver ? null : read(StateKeys.HALF, command.position());
-        if (half == null || message == null) {
+        if (half == null || message == null || !command.matches().test(message.message())) {
             completion.refused(
                     new Refusal(
                             Reason.OVER,
@@ -231,9 +239,10 @@ public final class PendingWriter {
             return DueRunner.Action.IMPOSSIBLE;
         }
         PendingMessage.Content content = message.content();
-        long nowMs = clock.wallMs();
+        long nowMs = clockGuard.poll();
         long before = state.checks(due);
-        boolean isTooOld = nowMs - content.storeTimeMs() > rules.ageMsMax();
+        boolean isTooOld =
+                !clockGuard.isPaused() && nowMs - content.storeTimeMs() > rules.ageMsMax();
         if (before >= rules.checksMax() || isTooOld) {
             giveUp(due, content);
             return content.length();
@@ -264,7 +273,8 @@ public final class PendingWriter {
 
     /** Half messages are due again whose producers are there again, or that are too old by now. */
     private void takeBack() {
-        for (Due end : absent.take(events::mayAsk, clock.wallMs())) {
+        long nowMs = clockGuard.poll();
+        for (Due end : absent.take(events::mayAsk, clockGuard.isPaused() ? 0 : nowMs)) {
             Waiting half = state.at(end.position());
             if (half != null) {
                 state.halves().add(half.due());
@@ -311,6 +321,7 @@ public final class PendingWriter {
 
     /** Room for the message, for its topic if that has to be made, and for the end. */
     private BatchBuilder open(PendingMessage.Content content) {
+        sends.account(content.length());
         return pipeline.open(
                 content.length()
                         + MessageEncoder.FIXED_LENGTH_MAX

@@ -36,9 +36,6 @@ final class PopReader {
     /** Messages that all groups may have unsettled; what is under way comes on top. */
     static final int DELIVERIES_MAX = 200_000;
 
-    /** In a shorter log a group begins with the first message, wherever it wants to begin. */
-    private static final long YOUNG_BYTES = 4L << 30;
-
     /** One time in so many, messages that come back go first; else last. */
     private static final int RETRY_FIRST_ONE_IN = 5;
 
@@ -294,8 +291,11 @@ final class PopReader {
     }
 
     private boolean beginsWithFirst(PopAttempt attempt, Source source, QueueIndex queue) {
-        boolean isYoung = queue.minOffset() == 0 && store.status().appliedPosition() < YOUNG_BYTES;
-        return source.isRetry() || isYoung || attempt.poll().command().wanted().isFromFirst();
+        if (source.isRetry() || attempt.poll().command().wanted().isFromFirst()) {
+            return true;
+        }
+        // The start in an empty queue is recorded now: the queue may be old at the next request.
+        return queue.minOffset() < queue.nextOffset() && YoungQueues.isYoung(queue, store.status());
     }
 
     private boolean isAtBound(QueueKey key) {

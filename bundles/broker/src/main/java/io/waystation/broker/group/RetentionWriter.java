@@ -1,171 +1,343 @@
 package io.waystation.broker.group;
 
+import static io.waystation.broker.group.RetentionLimits.NOTHING;
+
 import io.waystation.broker.group.Trimmed.Cause;
+import io.waystation.broker.group.retention.ClockGuard;
+import io.waystation.broker.group.retention.RetentionAlarms;
+import io.waystation.broker.group.retention.RetentionCheckpoint;
+import io.waystation.broker.group.retention.RetentionStatus;
 import io.waystation.broker.group.retention.TrimHolds;
-import io.waystation.spi.env.NodeClock;
+import io.waystation.broker.group.retention.Unread;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.log.FrameKind;
-import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StoreStatus;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Decides which part of the log may go, and writes that. For the executor. */
+/**
+ * Applies the retention rules on the master: writes trims and {@linkplain RetentionCheckpoint
+ * checkpoints}, and reports unread messages before and after they are deleted. Used on the group's
+ * executor.
+ */
 final class RetentionWriter {
-    /** What was trimmed for want of space needs this long until the disk shows it. */
+    /** Segments are deleted gradually, so the disk shows the effect of a trim only later. */
     private static final long DISK_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Ages are rounded up to this, so that no more than one trim for age is written in it. */
-    private static final long AGE_STEP_MS = TimeUnit.MINUTES.toMillis(1);
+    private static final long EXPIRY_SCAN_NS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final long NOTHING = -1;
+    /** Regular checkpoints distinguish an idle group from one that was down. */
+    private static final long CHECKPOINT_MS = TimeUnit.MINUTES.toMillis(10);
 
-    /** Of messages that wait, copied for one trim: more of them, more trims. */
+    /** Bytes of scheduled and half messages that one trim copies; more need further trims. */
     private static final long COPY_BYTES_MAX = 4 << 20;
 
-    private final Supplier<GroupSetup.Retention> current;
-    private final long keptBytesMax;
-    private final PendingState pending;
-    private final GroupEvents events;
+    private final Parts parts;
     private final GroupStore store;
     private final BatchPipeline pipeline;
-    private final NodeClock clock;
-    private final TrimReport report;
+    private final NodeEnvironment environment;
+    private final Supplier<GroupSetup.Retention> rules;
+    private final long keptBytesMax;
     private final TrimHolds holds = new TrimHolds();
-    private GroupSetup.Retention rules = GroupSetup.Retention.FOREVER;
-    private long trimmedForSpaceNs;
-    private boolean hasTrimmedForSpace;
-    private boolean isCutShort;
+    private final UnreadScanner unread;
+    private final ClockGuard clockGuard;
+    private final TrimReport report;
+    private final RetentionAlarms alarms;
+    private RetentionCheckpoint saved = new RetentionCheckpoint(0, 0, 0, 0);
+    private volatile long unreadDeleted;
+    private @Nullable String holder;
+    private long nextDiskTrimNs;
+    private long nextExpiryScanNs;
+    private int writesInFlight;
+    private boolean isUrgent;
 
-    /**
-     * @param current rules, which may be others each time
-     */
-    RetentionWriter(
-            GroupSetup setup,
-            Supplier<GroupSetup.Retention> current,
+    /** The parts of the group that retention works with. */
+    record Parts(
+            GroupState state,
             PendingState pending,
-            GroupEvents events,
             GroupStore store,
             BatchPipeline pipeline,
-            NodeClock clock) {
-        this.current = current;
+            DiskGuard disk,
+            GroupEvents events) {}
+
+    RetentionWriter(
+            Parts parts,
+            GroupSetup setup,
+            Participation participation,
+            NodeEnvironment environment) {
+        this.parts = parts;
+        this.store = parts.store;
+        this.pipeline = parts.pipeline;
+        this.environment = environment;
+        this.rules = participation::retention;
         this.keptBytesMax = setup.pending().keptBytesMax();
-        this.pending = pending;
-        this.events = events;
-        this.store = store;
-        this.pipeline = pipeline;
-        this.clock = clock;
-        this.report = new TrimReport(events, store, clock);
+        this.unread = new UnreadScanner(parts.state, store);
+        this.clockGuard = new ClockGuard(environment.clock(), this::hasMessages);
+        this.report = new TrimReport(parts.events, store, environment.clock());
+        this.alarms =
+                new RetentionAlarms(setup.group(), participation.alarms(), Names::isDeadLetter);
     }
 
     TrimHolds holds() {
         return holds;
     }
 
-    /** Writes a trim if it is time for one. */
-    void check(DiskUsage disk) {
-        StoreStatus status = store.status();
-        rules = current.get();
-        isCutShort = false;
+    ClockGuard clockGuard() {
+        return clockGuard;
+    }
+
+    /** Returns how many unread messages the group has deleted. Thread-safe. */
+    long unreadDeleted() {
+        return unreadDeleted;
+    }
+
+    /** Returns whether the next {@link #check} should not wait for its regular turn. */
+    boolean isUrgent() {
+        return isUrgent;
+    }
+
+    /** Begins a mastership. */
+    void start() {
+        long lastTimeMs = parts.state.lastTimeMs();
+        long activeMs = lastTimeMs == 0 ? environment.clock().wallMs() : lastTimeMs;
+        saved =
+                Objects.requireNonNullElse(
+                        RetentionCheckpoint.read(store.state()),
+                        new RetentionCheckpoint(activeMs, 0, 0, unreadDeleted));
+        unreadDeleted = saved.unreadDeleted();
+        clockGuard.start(saved);
+        isUrgent = clockGuard.isPaused();
+        nextDiskTrimNs = nowNs();
+        nextExpiryScanNs = nowNs();
+    }
+
+    /** Updates the alarms, and writes a trim and a checkpoint if they are due. */
+    void check() {
+        RetentionLimits limits = limits();
+        isUrgent = false;
         report.look();
-        long byAge = byAge();
-        long bySize = bySize();
-        long to = Math.max(byAge, Math.max(bySize, byDisk(status, disk)));
-        if (to > status.trimmedPosition()) {
-            Cause cause = to == byAge ? Cause.AGE : to == bySize ? Cause.SIZE : Cause.DISK;
-            long position = write(to, cause == Cause.DISK);
-            if (position != NOTHING && mayHaveMessages(status.trimmedPosition(), position)) {
-                pipeline.complete(report.of(position - status.trimmedPosition(), cause));
-            }
+        warn(limits);
+        // The applied state does not show an uncommitted trim, which would be counted twice.
+        if (writesInFlight == 0) {
+            checkpointIfDue(limits.rules());
+            enforce(limits);
         }
     }
 
-    /** Whether a part of the log may have messages, not only what was noted beside them. */
-    private boolean mayHaveMessages(long from, long to) {
-        MessageLog log = store.log();
-        long index = log.indexOf(from);
-        for (LogFrame frame = log.read(index); frame != null; frame = log.read(index)) {
-            if (frame.kind() == FrameKind.RECORD) {
-                BatchRecord record = BatchRecord.of(frame.payload());
-                if (record.endPosition() > to) {
-                    return false;
-                }
-                if (record.contains(EntryKind.MESSAGE)) {
-                    return true;
-                }
-            }
-            index++;
-        }
-        return index <= log.bounds().lastIndex();
-    }
-
-    /** Whether the last trim did not go as far as it was to, and the next can go on at once. */
-    boolean isCutShort() {
-        return isCutShort;
-    }
-
+    /** Deletes everything before a position that no hold needs. */
     void trim(long position, Completion completion) {
-        if (position > store.status().trimmedPosition()) {
-            long unused = write(Math.min(position, store.status().appliedPosition()), false);
+        boolean unused =
+                write(Math.min(position, store.status().appliedPosition()), Cause.OPERATOR, false);
+        pipeline.completeLater(completion);
+    }
+
+    /**
+     * Deletes the oldest messages, read or not, to relieve the disk, but none from a position on.
+     */
+    void release(long positionMax, Completion completion) {
+        long position = Math.min(positionMax, limits().diskWarning());
+        holder = null;
+        if (write(position, Cause.OPERATOR, true)) {
+            nextDiskTrimNs = nowNs() + DISK_PAUSE_NS;
+        } else if (holder != null) {
+            completion.refused(
+                    new Refusal(Refusal.Reason.INVALID, "the space is held by " + holder));
+            return;
         }
         pipeline.completeLater(completion);
     }
 
-    private long byAge() {
-        if (rules.ageMsMax() == 0) {
-            return NOTHING;
+    /** Ends a pause of age retention. */
+    void resume(Completion completion) {
+        long wallMs = clockGuard.poll();
+        if (clockGuard.isPaused()) {
+            write(new RetentionCheckpoint(wallMs, 0, 0, unreadDeleted));
+            afterCommit(
+                    () -> {
+                        clockGuard.resume();
+                        alarms.notPaused();
+                    });
         }
-        long cutoffMs = clock.wallMs() - rules.ageMsMax();
-        return store.finder().positionAt(cutoffMs - Math.floorMod(cutoffMs, AGE_STEP_MS));
+        pipeline.completeLater(completion);
     }
 
-    private long bySize() {
-        return rules.bytesMax() == 0 ? NOTHING : store.finder().positionKeeping(rules.bytesMax());
+    RetentionStatus status() {
+        RetentionLimits limits = limits();
+        long position = Math.max(limits.diskWarning(), store.status().trimmedPosition());
+        boolean isPaused = isPaused(limits);
+        return new RetentionStatus(
+                limits.disk().percent(),
+                isPaused ? clockGuard.checkpoint(unreadDeleted).pauseLeftMs() : 0,
+                unreadDeleted,
+                position,
+                store.finder().bytesBefore(position),
+                unread.before(position),
+                isPaused ? unread.before(limits.byAge()) : Unread.NONE);
     }
 
-    /** Trims nothing when others have filled the disk, so that it would not help. */
-    private long byDisk(StoreStatus status, DiskUsage disk) {
-        if (rules.diskPercentMax() >= 100) {
-            return NOTHING;
-        }
-        long excess = disk.bytesOver(rules.diskPercentMax());
-        long kept =
-                status.appliedPosition() - status.trimmedPosition() - status.holeBytes() - excess;
-        long now = clock.monotonicNs();
-        boolean isPause = hasTrimmedForSpace && now - trimmedForSpaceNs < DISK_PAUSE_NS;
-        if (excess <= 0 || kept < 0 || isPause) {
-            return NOTHING;
-        }
-        hasTrimmedForSpace = true;
-        trimmedForSpaceNs = now;
-        return store.finder().positionKeeping(kept);
+    private RetentionLimits limits() {
+        return new RetentionLimits(
+                rules.get(), store.finder(), parts.disk.look(), clockGuard.poll());
     }
 
-    /**
-     * Trims to there, or as far as the messages that wait let it in one step.
-     *
-     * @return how far; {@link #NOTHING} when they hold it
-     */
-    private long write(long wanted, boolean isDiskPressure) {
-        long to = holds.limit(wanted, isDiskPressure).position();
-        if (to <= store.status().trimmedPosition()) {
+    private boolean isPaused(RetentionLimits limits) {
+        return clockGuard.isPaused() && limits.rules().ageMsMax() > 0;
+    }
+
+    private void warn(RetentionLimits limits) {
+        if (isPaused(limits)) {
+            alarms.paused(clockGuard.checkpoint(unreadDeleted));
+        } else {
+            alarms.notPaused();
+        }
+        long needed = limits.diskWarning();
+        boolean isPressure = needed > store.status().trimmedPosition();
+        alarms.diskPressure(
+                unread.before(needed),
+                isPressure ? holder : null,
+                limits.rules().deletesUnreadForSpace());
+        if (nowNs() - nextExpiryScanNs >= 0) {
+            nextExpiryScanNs = nowNs() + EXPIRY_SCAN_NS;
+            alarms.expiring(unread.before(limits.expiryWarning()));
+        }
+    }
+
+    private void enforce(RetentionLimits limits) {
+        long byAge = clockGuard.isPaused() ? NOTHING : limits.byAge();
+        long bySize = limits.bySize();
+        long byDisk = byDisk(limits);
+        long to = Math.max(byAge, Math.max(bySize, byDisk));
+        Cause cause = to == byAge ? Cause.AGE : to == bySize ? Cause.SIZE : Cause.DISK;
+        boolean isDiskPressure = byDisk != NOTHING;
+        if (write(to, cause, isDiskPressure) && isDiskPressure) {
+            nextDiskTrimNs = nowNs() + DISK_PAUSE_NS;
+        }
+    }
+
+    private long byDisk(RetentionLimits limits) {
+        boolean keepsUnread = !limits.rules().deletesUnreadForSpace();
+        // Deleting more consumed data than necessary is better than refusing sends.
+        boolean isDue = nowNs() - nextDiskTrimNs >= 0 || (keepsUnread && parts.disk.isFull());
+        long wanted = isDue ? limits.byDisk() : NOTHING;
+        if (wanted <= store.status().trimmedPosition()) {
             return NOTHING;
         }
-        long position = pending.trimLimit(to, COPY_BYTES_MAX, keptBytesMax);
-        boolean isHeld = position <= store.status().trimmedPosition();
-        isCutShort = position < to && !isHeld;
-        if (isHeld) {
-            events.onTrimHeld(pending.copiedBytes());
-            return NOTHING;
+        long position = keepsUnread ? unread.firstPosition(wanted) : wanted;
+        return store.finder().bytesBefore(position) > 0 ? position : NOTHING;
+    }
+
+    /** Writes a trim that goes as far towards a position as is allowed; false if none is. */
+    private boolean write(long wanted, Cause cause, boolean isDiskPressure) {
+        long trimmed = store.status().trimmedPosition();
+        long position = wanted > trimmed ? allowed(wanted, trimmed, isDiskPressure) : NOTHING;
+        if (position <= trimmed) {
+            return false;
         }
-        BatchBuilder batch = pipeline.open(Long.BYTES);
+        Unread deleted = unread.before(position);
+        long total = unreadDeleted + deleted.messages();
+        Runnable reported = report.of(trimmed, position, cause);
+        BatchBuilder batch =
+                pipeline.open(
+                        Long.BYTES
+                                + 2 * BatchRecord.ENTRY_HEADER_LENGTH
+                                + RetentionCheckpoint.LENGTH);
         batch.beginEntry(EntryKind.TRIM, EntryCodec.VERSION, Long.BYTES).putLong(position);
         batch.endEntry();
+        afterCommit(
+                () -> {
+                    unreadDeleted = total;
+                    alarms.deleted(deleted, cause.toString());
+                    reported.run();
+                });
+        if (deleted.messages() > 0) {
+            write(clockGuard.checkpoint(total));
+        }
+        return true;
+    }
+
+    /** Limits a trim by the holds, and by the scheduled and half messages that must be copied. */
+    private long allowed(long wanted, long trimmed, boolean isDiskPressure) {
+        TrimHolds.Limit limit = holds.limit(wanted, isDiskPressure);
+        holder = limit.holder();
+        if (limit.position() <= trimmed) {
+            return NOTHING;
+        }
+        long position = parts.pending.trimLimit(limit.position(), COPY_BYTES_MAX, keptBytesMax);
+        isUrgent = position > trimmed && position < limit.position();
+        if (position <= trimmed) {
+            holder = "scheduled and half messages (broker.retention.pendingBytes)";
+            parts.events.onTrimHeld(parts.pending.copiedBytes());
+        }
         return position;
+    }
+
+    private void checkpointIfDue(GroupSetup.Retention current) {
+        RetentionCheckpoint now = clockGuard.checkpoint(unreadDeleted);
+        boolean isDue =
+                now.gapMs() != saved.gapMs()
+                        || Math.abs(now.wallMs() - saved.wallMs()) >= CHECKPOINT_MS;
+        // A checkpoint that is not renewed would look like downtime at the next start.
+        if (isDue && (current.ageMsMax() > 0 || RetentionCheckpoint.read(store.state()) != null)) {
+            write(now);
+        }
+    }
+
+    private void write(RetentionCheckpoint checkpoint) {
+        if (environment.features().isEnabled(FeatureLevel.V2)) {
+            BatchBuilder batch = pipeline.open(RetentionCheckpoint.LENGTH);
+            checkpoint.encode(
+                    batch.beginEntry(
+                            EntryKind.RETENTION, EntryCodec.VERSION, RetentionCheckpoint.LENGTH));
+            batch.endEntry();
+            afterCommit(() -> saved = checkpoint);
+        }
+    }
+
+    /** A write that fails is repeated by a later check, here or on the next master. */
+    private void afterCommit(Runnable action) {
+        writesInFlight++;
+        pipeline.completeLater(
+                new Completion() {
+                    @Override
+                    public void committed() {
+                        writesInFlight--;
+                        action.run();
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        writesInFlight--;
+                    }
+                });
+    }
+
+    private boolean hasMessages() {
+        byte[] halves = StateKeys.prefix(StateKeys.HALF);
+        boolean[] hasHalf = {false};
+        store.state()
+                .scan(
+                        halves,
+                        halves,
+                        (key, value) -> {
+                            hasHalf[0] = true;
+                            return false;
+                        });
+        try {
+            return hasHalf[0] || store.finder().earliestStoreTimeMs() >= 0;
+        } catch (WaystationException damaged) {
+            return true;
+        }
+    }
+
+    private long nowNs() {
+        return environment.clock().monotonicNs();
     }
 }

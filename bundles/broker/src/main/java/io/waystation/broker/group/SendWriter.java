@@ -1,6 +1,8 @@
 package io.waystation.broker.group;
 
 import io.waystation.broker.group.Refusal.Reason;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
 
@@ -24,6 +26,7 @@ final class SendWriter {
     private final TopicWriter topics;
     private final MessageEncoder encoder;
     private final RandomGenerator random;
+    private final NodeClock clock;
     private final GroupSetup.Transactions transactions;
     private final ArrayDeque<SendCommand> held = new ArrayDeque<>();
     private final DiskGuard disk;
@@ -34,14 +37,15 @@ final class SendWriter {
             BatchPipeline pipeline,
             TopicWriter topics,
             MessageEncoder encoder,
-            RandomGenerator random,
+            NodeEnvironment environment,
             GroupSetup.Transactions transactions,
             DiskGuard disk) {
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.topics = topics;
         this.encoder = encoder;
-        this.random = random;
+        this.random = environment.random();
+        this.clock = environment.clock();
         this.transactions = transactions;
         this.disk = disk;
     }
@@ -76,8 +80,14 @@ final class SendWriter {
         }
     }
 
+    /** Returns whether the disk has no room to deliver scheduled and half messages. */
     boolean isDiskFull() {
-        return disk.isFull();
+        return disk.isFull(DiskGuard.Write.DELIVERY);
+    }
+
+    /** Accounts for the disk space of such a delivery. */
+    void account(long bytes) {
+        disk.account(bytes);
     }
 
     private void write(SendCommand command) {
@@ -114,7 +124,7 @@ final class SendWriter {
         List<MessageDraft> messages = command.messages();
         for (int i = 0; i < messages.size(); i++) {
             MessageDraft draft = messages.get(i);
-            if (draft.half() != null || draft.deliverAtMs() > batch.storeTimeMs()) {
+            if (draft.half() != null || isScheduled(draft)) {
                 putPending(batch, topic, queueId, draft);
             } else {
                 deliver(batch, topic, queueId, draft);
@@ -145,6 +155,11 @@ final class SendWriter {
         drafts.forEach(draft -> deliver(batch, topic, 0, draft));
     }
 
+    /** Uses the clock, because the store time stays ahead after the clock is set back. */
+    private boolean isScheduled(MessageDraft draft) {
+        return draft.deliverAtMs() > 0 && draft.deliverAtMs() > clock.wallMs();
+    }
+
     private void putPending(BatchBuilder batch, OpenTopic topic, int queueId, MessageDraft draft) {
         MessageDraft.Half half = draft.half();
         long position = batch.nextPosition();
@@ -155,12 +170,12 @@ final class SendWriter {
             return;
         }
         long untilCheckMs = half.immunityMs() < 0 ? transactions.timeoutMs() : half.immunityMs();
-        encoder.putPending(batch, draft, topic, batch.storeTimeMs() + untilCheckMs);
+        encoder.putPending(batch, draft, topic, clock.wallMs() + untilCheckMs);
         draft.place(queueId, position, position);
     }
 
     private @Nullable Refusal problemOf(SendCommand command, @Nullable OpenTopic topic) {
-        if (disk.isFullFor(command.bytes())) {
+        if (disk.isFullFor(DiskGuard.Write.to(command.topic()), command.bytes())) {
             return new Refusal(
                     Reason.DISK_FULL, "the disk is almost full: nothing more is stored for now");
         }

@@ -52,8 +52,15 @@ final class TopicWriter {
             pipeline.completeLater(reply.with(before));
             return;
         }
+        if (before != null && settings.readQueues() > before.readQueues()) {
+            offsets.startInAddedQueues(before, settings.readQueues());
+        }
         write(pipeline.open(length(settings.name())), settings, false);
         pipeline.complete(reply.with(settings));
+        if (before != null) {
+            // Offsets are written last in a batch, and would reset a POP delivery that joined it.
+            pipeline.seal();
+        }
     }
 
     void delete(String name, Completion completion) {

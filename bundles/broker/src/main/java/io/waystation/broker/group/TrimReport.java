@@ -2,6 +2,11 @@ package io.waystation.broker.group;
 
 import io.waystation.broker.group.Trimmed.Cause;
 import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.store.GroupStore;
 
 import java.util.EnumSet;
@@ -29,21 +34,35 @@ final class TrimReport {
         this.clock = clock;
     }
 
-    /** Tells so when the trim is committed. */
-    Completion of(long trimmedBytes, Cause cause) {
-        return new Completion() {
-            @Override
-            public void committed() {
-                bytes += trimmedBytes;
-                causes.add(cause);
-                look();
-            }
-
-            @Override
-            public void refused(Refusal refusal) {
-                // The next master trims, and tells.
-            }
+    /** Returns what reports a trim once it is committed. */
+    Runnable of(long from, long to, Cause cause) {
+        if (!mayHaveMessages(from, to)) {
+            return () -> {};
+        }
+        return () -> {
+            bytes += to - from;
+            causes.add(cause);
+            look();
         };
+    }
+
+    /** Whether a part of the log may have messages, not only what was noted beside them. */
+    private boolean mayHaveMessages(long from, long to) {
+        MessageLog log = store.log();
+        long index = log.indexOf(from);
+        for (LogFrame frame = log.read(index); frame != null; frame = log.read(index)) {
+            if (frame.kind() == FrameKind.RECORD) {
+                BatchRecord record = BatchRecord.of(frame.payload());
+                if (record.endPosition() > to) {
+                    return false;
+                }
+                if (record.contains(EntryKind.MESSAGE)) {
+                    return true;
+                }
+            }
+            index++;
+        }
+        return index <= log.bounds().lastIndex();
     }
 
     /** Tells what has waited for long enough. */

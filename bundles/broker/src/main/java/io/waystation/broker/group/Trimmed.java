@@ -18,7 +18,8 @@ public record Trimmed(long bytes, long keptFromMs, Set<Cause> causes) {
     public enum Cause {
         AGE("broker.retention.hours"),
         SIZE("broker.retention.bytes"),
-        DISK("broker.retention.diskPercent");
+        DISK("broker.retention.diskPercent"),
+        OPERATOR("an operator's request");
 
         private final String setting;
 

@@ -59,6 +59,23 @@ final class TransactionOverTheWireTest {
         assertEquals(SysFlag.TRANSACTION_COMMIT, message.sysFlag() & SysFlag.TRANSACTION_MASK);
     }
 
+    /** Under async, a new master can give the position of a lost half message to another one. */
+    @Test
+    void theOutcomeOfALostHalfMessageDoesNotEndItsSuccessor() throws Exception {
+        long position = sendHalf("successor").queueOffset();
+        for (int outcome : List.of(SysFlag.TRANSACTION_COMMIT, SysFlag.TRANSACTION_ROLLBACK)) {
+            RemotingCommand ofLost = end(position, outcome);
+            ofLost.remove("msgId").add("msgId", "7F0000010000000000000000000000AA");
+            assertCode(604, client.call(ofLost));
+        }
+        assertCode(19, client.call(pull("g", "T", 1, 0)));
+
+        RemotingCommand byTransactionId = end(position, SysFlag.TRANSACTION_COMMIT);
+        byTransactionId.remove("msgId").add("msgId", "other").add("transactionId", KEY);
+        assertCode(0, client.call(byTransactionId));
+        assertEquals(1, messages(client.call(pull("g", "T", 1, 0))).size());
+    }
+
     @Test
     void refusesEndsThatAreNone() throws Exception {
         long position = sendHalf("a").queueOffset();

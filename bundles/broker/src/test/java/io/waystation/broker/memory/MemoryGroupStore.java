@@ -64,6 +64,12 @@ public final class MemoryGroupStore implements GroupStore {
         return new MemoryGroupStore(log);
     }
 
+    /** Advances the log as if other topics had been written to; only while no engine runs. */
+    public void skip(long bytes) {
+        log.skip(bytes);
+        appliedPosition = log.bounds().endPosition();
+    }
+
     public void diskFull(boolean isFull) {
         isDiskFull = isFull;
     }

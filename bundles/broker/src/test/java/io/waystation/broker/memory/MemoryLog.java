@@ -26,11 +26,16 @@ public final class MemoryLog implements MessageLog {
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private final Map<String, byte[]> meta = new HashMap<>();
     private boolean isHeld;
+    private long skippedBytes;
     private @Nullable WaystationException failure;
 
     /** Whether appends wait for {@link #flush} to be durable. */
     public synchronized void hold(boolean held) {
         isHeld = held;
+    }
+
+    synchronized void skip(long bytes) {
+        skippedBytes += bytes;
     }
 
     /** The next append throws this. */
@@ -51,7 +56,7 @@ public final class MemoryLog implements MessageLog {
     @Override
     public synchronized LogBounds bounds() {
         LogFrame last = frames.isEmpty() ? null : frames.getLast();
-        long end = 0;
+        long end = skippedBytes;
         for (LogFrame frame : frames) {
             end += frame.kind() == FrameKind.RECORD ? frame.payload().remaining() : 0;
         }

@@ -70,6 +70,9 @@ public final class EntryKind {
     /** Names the primary site of a group that is linked to another site; feature level 2. */
     public static final int SITE = 32;
 
+    /** A checkpoint of retention: the master's clock, a pause, counters. Feature level 2. */
+    public static final int RETENTION = 40;
+
     /** A command of a state machine that is no group of messages, in a log of its own. */
     public static final int COMMAND = 62;
 

@@ -52,4 +52,20 @@ public interface MessageFinder {
      * is the start of one, and the newest is always kept.
      */
     long positionKeeping(long bytesMax);
+
+    /**
+     * Returns the disk space in bytes that a trim to a position would free, beyond what earlier
+     * trims free. The default counts log bytes, which suits only a store without files.
+     */
+    default long bytesBefore(long position) {
+        return Math.max(0, position - positionAt(0));
+    }
+
+    /**
+     * Returns the lowest position at which a trim frees at least this much disk space or, if none
+     * does, as much as possible.
+     */
+    default long positionFreeing(long bytes) {
+        return positionKeeping(Math.max(0, bytesBefore(positionAt(Long.MAX_VALUE)) - bytes));
+    }
 }

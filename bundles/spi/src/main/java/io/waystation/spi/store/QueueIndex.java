@@ -37,6 +37,41 @@ public interface QueueIndex {
     long offsetAt(long timeMs);
 
     /**
+     * Returns the log position of the first readable message at or after an offset, or {@code
+     * Long.MAX_VALUE} if there is none. The default reads the message; a store should use its
+     * index.
+     */
+    default long positionFrom(long offset) {
+        int physicalOffsetAt = 28;
+        long[] position = {Long.MAX_VALUE};
+        read(
+                offset,
+                new Limits(1, 1, 1),
+                tags -> true,
+                (found, message) -> {
+                    position[0] = message.getLong(message.position() + physicalOffsetAt);
+                    return true;
+                });
+        return position[0];
+    }
+
+    /** Returns what {@link #minOffset} would be after a trim to a log position. */
+    default long offsetFrom(long position) {
+        long low = minOffset();
+        long high = nextOffset();
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (positionFrom(middle) < position) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        Hole hole = holeFrom(low);
+        return hole != null && hole.start() <= low ? hole.end() : low;
+    }
+
+    /**
      * The first hole that ends behind an offset; null when there is none, as nearly always. May
      * read from the disk where there is one.
      */

@@ -130,5 +130,32 @@ final class LmdbMessageFinder implements MessageFinder {
                 sources.segments().positionKeeping(bytesMax), sources.progress().trimmedPosition());
     }
 
+    @Override
+    public long bytesBefore(long position) {
+        long trimmed = sources.progress().trimmedPosition();
+        Segment[] all = sources.segments().all();
+        long bytes = 0;
+        for (int next = 1; next < all.length && all[next].basePosition() <= position; next++) {
+            if (all[next].basePosition() > trimmed) {
+                bytes += all[next - 1].bytesOnDisk();
+            }
+        }
+        return bytes;
+    }
+
+    @Override
+    public long positionFreeing(long bytes) {
+        long position = sources.progress().trimmedPosition();
+        Segment[] all = sources.segments().all();
+        long freed = 0;
+        for (int next = 1; next < all.length && freed < bytes; next++) {
+            if (all[next].basePosition() > position) {
+                position = all[next].basePosition();
+                freed += all[next - 1].bytesOnDisk();
+            }
+        }
+        return position;
+    }
+
     private record Earliest(long trimmedPosition, long timeMs) {}
 }

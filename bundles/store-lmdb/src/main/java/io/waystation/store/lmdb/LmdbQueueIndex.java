@@ -145,6 +145,25 @@ final class LmdbQueueIndex implements QueueIndex {
         return found;
     }
 
+    @Override
+    public long positionFrom(long offset) {
+        long from = Math.max(offset, minOffset());
+        if (from >= end()) {
+            return Long.MAX_VALUE;
+        }
+        try (LogReader reader = new LogReader(sources)) {
+            Run run = runFrom(reader, from);
+            return run == null
+                    ? Long.MAX_VALUE
+                    : run.position((int) Math.max(0, from - run.firstOffset()));
+        }
+    }
+
+    @Override
+    public long offsetFrom(long position) {
+        return offsetFrom(Math.max(position, sources.progress().trimmedPosition()), nextOffset());
+    }
+
     /** The first offset whose message stands at or behind a position; {@code next} if none. */
     private long offsetFrom(long position, long next) {
         long end = end();

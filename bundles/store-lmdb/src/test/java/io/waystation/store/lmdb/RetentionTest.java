@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.MessageFinder;
+import io.waystation.spi.store.QueueIndex;
+import io.waystation.store.lmdb.segment.Segment;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +64,33 @@ final class RetentionTest {
             assertEquals(kept, store.status().trimmedPosition());
             assertEquals(kept, store.log().bounds().startPosition());
             check(store);
+        }
+    }
+
+    @Test
+    void reportsWhatATrimFreesOnDiskAndInAQueue() {
+        try (LmdbGroupStore store = open()) {
+            fill(new Feed(store), 0, FRAMES);
+            await(() -> store.status().storedPosition() == store.status().appliedPosition());
+            await(() -> store.sources().segments().unsealed().isEmpty());
+            Segment[] segments = store.sources().segments().all();
+            long second = segments[1].basePosition();
+            long third = segments[2].basePosition();
+            MessageFinder finder = store.finder();
+            assertEquals(0, finder.bytesBefore(second - 1));
+            assertEquals(segments[0].bytesOnDisk(), finder.bytesBefore(second));
+            assertEquals(second, finder.positionFreeing(segments[0].bytesOnDisk()));
+            assertEquals(third, finder.positionFreeing(segments[0].bytesOnDisk() + 1));
+
+            QueueIndex queue = store.queue(QUEUE);
+            long offset = queue.offsetFrom(second);
+            assertTrue(
+                    queue.positionFrom(offset - 1) < second
+                            && second <= queue.positionFrom(offset));
+            assertEquals(Long.MAX_VALUE, queue.positionFrom(FRAMES));
+            store.trim(second);
+            assertEquals(offset, queue.minOffset());
+            assertEquals(third, finder.positionFreeing(1));
         }
     }
 

@@ -145,8 +145,7 @@ final class WaystationServer implements MessageServer {
         OTHER_PORTS.forEach(port -> set(command, port, "0"));
         set(command, "store.flush", settings.flush().name().toLowerCase(Locale.ROOT));
         set(command, "broker.autoCreateTopic", Boolean.toString(settings.autoCreateTopic()));
-        // What was sent is read back: it must not go because others have filled this disk.
-        set(command, "broker.retention.diskPercent", "100");
+
         if (settings.smallFiles()) {
             set(command, "store.segment.bytes", "1048576");
             set(command, "store.lmdb.bytes", "262144");

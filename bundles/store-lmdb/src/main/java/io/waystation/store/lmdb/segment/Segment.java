@@ -73,8 +73,8 @@ public final class Segment {
         return folder;
     }
 
-    /** Bytes that its file takes. */
-    long bytesOnDisk() {
+    /** Returns the size of its data file; 0 if there is none. */
+    public long bytesOnDisk() {
         try {
             return Files.size(folder.resolve(Environment.DATA_FILE));
         } catch (IOException goneOrNotYetThere) {

@@ -1,0 +1,39 @@
+package io.waystation.broker.group;
+
+import io.waystation.broker.group.retention.RetentionStatus;
+
+/** An operator's retention commands. Thread-safe; a replica that is not master refuses them. */
+public final class RetentionControl {
+    private final RetentionWriter writer;
+    private final Posts posts;
+
+    RetentionControl(RetentionWriter writer, Posts posts) {
+        this.writer = writer;
+        this.posts = posts;
+    }
+
+    /** Reports the state of retention, and what the other commands would delete. */
+    public void status(Reply<RetentionStatus> reply) {
+        posts.post(() -> reply.done(writer.status()), reply::refused);
+    }
+
+    /**
+     * Deletes the oldest messages, read or not, until the disk is below the alarm threshold.
+     *
+     * @param positionMax the previewed {@link RetentionStatus#releasePosition}; nothing after it is
+     *     deleted, which makes the command idempotent
+     */
+    public void release(long positionMax, Completion completion) {
+        posts.post(() -> writer.release(positionMax, completion), completion::refused);
+    }
+
+    /** Confirms the clock, which ends a pause of age retention. Idempotent. */
+    public void resume(Completion completion) {
+        posts.post(() -> writer.resume(completion), completion::refused);
+    }
+
+    /** Returns how many unread messages the group has deleted; current only on the master. */
+    public long unreadDeleted() {
+        return writer.unreadDeleted();
+    }
+}

@@ -1,0 +1,78 @@
+package io.waystation.broker.group.retention;
+
+import io.waystation.spi.env.NodeClock;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Pauses deletion by age after a clock jump or long downtime. The two look the same at a start, and
+ * in both cases messages appear old that no consumer has had time to read. Used by the master, on
+ * the group's executor.
+ */
+public final class ClockGuard {
+    private static final long PAUSE_MS = TimeUnit.HOURS.toMillis(24);
+    private static final long DOWNTIME_MS_MAX = TimeUnit.HOURS.toMillis(1);
+    private static final long JUMP_MS_MAX = TimeUnit.MINUTES.toMillis(10);
+
+    private final NodeClock clock;
+    private final BooleanSupplier hasMessages;
+    private long wallMs;
+    private long monotonicMs;
+    private long pauseLeftMs;
+    private long gapMs;
+
+    /**
+     * @param hasMessages whether there is anything to protect
+     */
+    public ClockGuard(NodeClock clock, BooleanSupplier hasMessages) {
+        this.clock = clock;
+        this.hasMessages = hasMessages;
+    }
+
+    /** Begins a mastership with what the previous master recorded. */
+    public void start(RetentionCheckpoint previous) {
+        readClocks();
+        pauseLeftMs = previous.pauseLeftMs();
+        gapMs = previous.gapMs();
+        pauseIfBeyond(wallMs - previous.wallMs(), DOWNTIME_MS_MAX);
+    }
+
+    /** Compares the wall clock with the monotonic clock, and returns the wall time it checked. */
+    public long poll() {
+        long previousWallMs = wallMs;
+        long previousMonotonicMs = monotonicMs;
+        readClocks();
+        long elapsedMs = monotonicMs - previousMonotonicMs;
+        pauseLeftMs = Math.max(0, pauseLeftMs - elapsedMs);
+        pauseIfBeyond(wallMs - previousWallMs - elapsedMs, JUMP_MS_MAX);
+        return wallMs;
+    }
+
+    /** Returns whether deletion by age was paused at the last poll. */
+    public boolean isPaused() {
+        return pauseLeftMs > 0;
+    }
+
+    /** Ends the pause. */
+    public void resume() {
+        pauseLeftMs = 0;
+    }
+
+    /** Returns the state at the last poll. */
+    public RetentionCheckpoint checkpoint(long unreadDeleted) {
+        return new RetentionCheckpoint(wallMs, pauseLeftMs, isPaused() ? gapMs : 0, unreadDeleted);
+    }
+
+    private void readClocks() {
+        wallMs = clock.wallMs();
+        monotonicMs = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNs());
+    }
+
+    private void pauseIfBeyond(long differenceMs, long limitMs) {
+        if (Math.abs(differenceMs) > limitMs && hasMessages.getAsBoolean()) {
+            pauseLeftMs = PAUSE_MS;
+            gapMs = differenceMs;
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.waystation.broker.group.retention;
+
+import io.waystation.broker.group.alarm.GroupAlarms;
+import io.waystation.broker.group.retention.Unread.Backlog;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.alarm.ReplicaAlarm;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Raises the master's retention alarms. There is one for each consumer group and each dead-letter
+ * topic, so that a known backlog does not hide a new one; other topics without a consumer group
+ * share one. Used on the group's executor.
+ */
+public final class RetentionAlarms {
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionAlarms.class);
+    private static final String DISK_PRESSURE = "DISK_PRESSURE";
+    private static final String UNREAD_EXPIRING = "UNREAD_EXPIRING";
+    private static final String UNREAD_DELETED = "UNREAD_DELETED";
+    private static final String RETENTION_PAUSED = "RETENTION_PAUSED";
+    private static final long DELETED_ALARM_MS = TimeUnit.HOURS.toMillis(1);
+
+    private final GroupName group;
+    private final GroupAlarms alarms;
+    private final Predicate<String> isDeadLetterTopic;
+
+    public RetentionAlarms(
+            GroupName group, GroupAlarms alarms, Predicate<String> isDeadLetterTopic) {
+        this.group = group;
+        this.alarms = alarms;
+        this.isDeadLetterTopic = isDeadLetterTopic;
+    }
+
+    /**
+     * Reports what holds the space that the disk needs.
+     *
+     * @param holder the {@link TrimHold} that limited the last trim, if any
+     * @param deletesUnread whether the disk limit deletes unread messages
+     */
+    public void diskPressure(Unread unread, @Nullable String holder, boolean deletesUnread) {
+        String outlook =
+                deletesUnread
+                        ? "They are deleted when the disk reaches broker.retention.diskPercent"
+                        : "Sends are refused when the disk is almost full";
+        List<ReplicaAlarm> raised =
+                bySubject(
+                        DISK_PRESSURE,
+                        unread,
+                        backlogs ->
+                                "Unread messages hold disk space: %s. %s. Consume them, add space, or run 'waystation retention release %s'."
+                                        .formatted(backlogs, outlook, group));
+        if (holder != null) {
+            raised.add(
+                    new ReplicaAlarm(
+                            DISK_PRESSURE,
+                            holder,
+                            0,
+                            "Disk space is held by "
+                                    + holder
+                                    + ". Sends are refused when the disk is almost full."));
+        }
+        alarms.ofMaster().replace(DISK_PRESSURE, raised);
+    }
+
+    /** Reports the unread messages that are close to the age or size limit. */
+    public void expiring(Unread unread) {
+        alarms.ofMaster()
+                .replace(
+                        UNREAD_EXPIRING,
+                        bySubject(
+                                UNREAD_EXPIRING,
+                                unread,
+                                backlogs ->
+                                        "Unread messages are close to the retention limit: "
+                                                + backlogs
+                                                + ". Consume them or raise the limit."));
+    }
+
+    /** Reports a committed trim. */
+    public void deleted(Unread unread, String cause) {
+        if (unread.messages() == 0) {
+            return;
+        }
+        LOG.warn(
+                "Group {}: deleted {} unread messages because of {}: {}",
+                group,
+                unread.messages(),
+                cause,
+                unread.describe());
+        bySubject(
+                        UNREAD_DELETED,
+                        unread,
+                        backlogs ->
+                                "Unread messages were deleted because of "
+                                        + cause
+                                        + ": "
+                                        + backlogs
+                                        + ".")
+                .forEach(alarm -> alarms.raise(alarm, DELETED_ALARM_MS));
+    }
+
+    /** Reports that age retention is paused; the alarm's value is the number of hours left. */
+    public void paused(RetentionCheckpoint state) {
+        long hoursLeft = Math.ceilDiv(state.pauseLeftMs(), TimeUnit.HOURS.toMillis(1));
+        Duration gap = Duration.ofMillis(state.gapMs()).abs();
+        String cause =
+                state.gapMs() < 0
+                        ? "The clock was set back by"
+                        : "The clock jumped ahead, or the group was down, for";
+        String message =
+                "%s %d h %d min. Age retention is paused for %d h. Check the clock, then run 'waystation retention resume %s'."
+                        .formatted(cause, gap.toHours(), gap.toMinutesPart(), hoursLeft, group);
+        alarms.ofMaster().raise(new ReplicaAlarm(RETENTION_PAUSED, "", hoursLeft, message));
+    }
+
+    /** Reports that age retention is not paused. */
+    public void notPaused() {
+        alarms.ofMaster().clear(RETENTION_PAUSED, "");
+    }
+
+    private List<ReplicaAlarm> bySubject(
+            String kind, Unread unread, UnaryOperator<String> message) {
+        List<ReplicaAlarm> raised = new ArrayList<>();
+        Map<String, List<Backlog>> subjects =
+                unread.backlogs().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        this::subject, LinkedHashMap::new, Collectors.toList()));
+        subjects.forEach(
+                (subject, backlogs) -> {
+                    long messages = backlogs.stream().mapToLong(Backlog::messages).sum();
+                    String text = message.apply(new Unread(messages, backlogs).describe());
+                    raised.add(new ReplicaAlarm(kind, subject, messages, text));
+                });
+        return raised;
+    }
+
+    private String subject(Backlog backlog) {
+        return isDeadLetterTopic.test(backlog.topic()) ? backlog.topic() : backlog.consumerGroup();
+    }
+}
