@@ -172,7 +172,9 @@ package_tar() {
   local level=6
   ! $fast || level=1
   normalize "$tree"
-  tar -C "$work" -c --sort=name --owner=0 --group=0 --numeric-owner "waystation-$version" |
+  # With gzip, the node's class-data archive would take the package past 150 MB.
+  tar -C "$work" -c --sort=name --owner=0 --group=0 --numeric-owner --exclude="waystation-$version/lib/classes.jsa" \
+    "waystation-$version" |
     gzip -n "-$level" > "$results/waystation-$version-linux-x86_64.tar.gz"
 }
 

@@ -161,7 +161,8 @@ final class Node {
         made.startRoles(START_LIMIT);
         made.startPlugins();
         Components components = new Components(made.context(), made::isOurs);
-        Readiness readiness = new Readiness(made.context(), components, roles);
+        Readiness readiness =
+                new Readiness(made.context(), components, roles, settings.text("broker.strategy"));
         Map<Role, String> endpoints = readiness.await();
         ready(endpoints, readiness.notes());
     }

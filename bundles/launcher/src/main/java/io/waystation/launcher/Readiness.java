@@ -37,9 +37,11 @@ final class Readiness {
     private final BundleContext context;
     private final Components components;
     private final Set<Role> expected;
+    private final String strategy;
     private final Object changed = new Object();
 
-    Readiness(BundleContext context, Components components, Set<Role> expected) {
+    Readiness(BundleContext context, Components components, Set<Role> expected, String strategy) {
+        this.strategy = strategy;
         this.context = context;
         this.components = components;
         this.expected = expected.isEmpty() ? EnumSet.noneOf(Role.class) : EnumSet.copyOf(expected);
@@ -98,6 +100,14 @@ final class Readiness {
                 "Not ready yet: {}{}",
                 roles,
                 waiting.isEmpty() ? "" : "; components that wait: " + String.join("; ", waiting));
+        if (expected.contains(Role.BROKER)
+                && !ready.contains(Role.BROKER)
+                && !SettingValues.SHIPPED_STRATEGIES.contains(strategy)) {
+            LOG.warn(
+                    "broker.strategy '{}' is not shipped with Waystation: the broker waits until a"
+                            + " plugin in plugins/ provides it",
+                    strategy);
+        }
     }
 
     private void signal() {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 final class SettingValues {
     private static final Pattern COMMENT = Pattern.compile("(^|\\h)#.*");
     private static final Pattern QUOTED = Pattern.compile("\"(.*)\"|'(.*)'|“(.*)”");
-    private static final Set<String> SHIPPED_STRATEGIES = Set.of("single", "sync", "async", "raft");
+    static final Set<String> SHIPPED_STRATEGIES = Set.of("single", "sync", "async", "raft");
 
     private SettingValues() {}
 

@@ -148,8 +148,8 @@ class PackagesTest {
     void theArchiveRunsWithoutRoot(@TempDir Path directory) throws Exception {
         Shell system = boot(directory);
         system.run("useradd --create-home tester");
-        // Fails the start if the class-data archive no longer fits the moved tree.
-        Shell user = system.within("sudo", "-u", "tester", "WAYSTATION_JVM_OPTIONS=-Xshare:on");
+
+        Shell user = system.within("sudo", "-u", "tester");
 
         assertContains("READY node=node-1", user.run(block("install-archive")));
         String heap =
@@ -265,6 +265,10 @@ class PackagesTest {
         await(system, "grep 'Console at' " + LOG);
         assertEquals("", system.run("grep -E ' (WARN|ERROR) |Hazelcast|Vaadin' $1 || true", LOG));
         assertEquals("", system.run("journalctl -u waystation | grep WARN || true"));
+        // The JVM silently ignores a class-data archive that no longer fits.
+        system.run(
+                "grep -q waystation/lib/classes.jsa /proc/$(systemctl show -P MainPID"
+                        + " waystation)/maps");
         assertContains("\nhello\n", system.run(block("first-message")));
         assertEquals(
                 "waystation",
