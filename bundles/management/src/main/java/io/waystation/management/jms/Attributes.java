@@ -1,0 +1,19 @@
+package io.waystation.management.jms;
+
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import java.util.Objects;
+/** The named attributes of an item in a broker's response. */
+record Attributes(JmsFields item) {
+    long number(String name) {
+        return ((Number) get(name)).longValue();
+    }
+
+    String text(String name) {
+        return get(name).toString();
+    }
+
+    private Object get(String name) {
+        return Objects.requireNonNull(item.get(JmsField.PROPERTIES).get(name), name);
+    }
+}

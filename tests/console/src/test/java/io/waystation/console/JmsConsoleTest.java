@@ -1,0 +1,180 @@
+package io.waystation.console;
+
+import io.waystation.management.Action;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import java.time.Duration;
+import java.util.List;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.waystation.jms.WaystationConnectionFactory;
+import io.waystation.system.client.ClientVersion;
+import io.waystation.system.client.Outgoing;
+import io.waystation.system.client.RocketClient;
+import io.waystation.system.server.CommandLine;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestInstance;
+import javax.jms.JMSConsumer;
+import javax.jms.JMSContext;
+import javax.jms.XAJMSContext;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+
+/** JMS management on a real node: HTTP API, command line and console. */
+@Tag("full")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class JmsConsoleTest {
+    private static final long TIMEOUT_MS = 60_000;
+
+    @AutoClose private JMSContext jms;
+    @AutoClose private Browser browser;
+    @AutoClose private ConsoleNode node;
+    private WaystationConnectionFactory factory;
+    private Api api;
+
+    @BeforeAll
+    void start() throws Exception {
+        Browser.assumeInstalled();
+        node = ConsoleNode.start();
+        browser = Browser.open(node.url(), "en-US");
+        ConsoleNode.setUp(browser, node.home());
+        api = new Api(node.url());
+        assertEquals(200, api.signIn(ConsoleNode.ADMINISTRATOR, ConsoleNode.PASSWORD));
+        factory = new WaystationConnectionFactory("waystation://" + node.nameServer());
+        jms = factory.createContext();
+    }
+
+    @AfterEach
+    void isRecorded(TestInfo test) {
+        Records.check(test, List.of(node.home()));
+    }
+
+    @Test
+    void managesDestinationsByApi() throws Exception {
+        assertEquals(401, new Api(node.url()).call("GET", "/jms/queues", ""));
+        for (String path : List.of("/jms/queues/ORDERS.IN", "/jms/topics/ORDERS.IN")) {
+            assertEquals(400, api.call("PUT", path, "{\"messagesMax\": -1}"));
+            assertEquals(404, api.call("GET", path, ""));
+            assertEquals(200, api.call("PUT", path, "{\"messagesMax\": 5}"));
+            assertEquals(200, api.call("PUT", path, ""));
+            assertTrue(api.get(path).contains("\"messagesMax\":5"));
+            assertEquals(400, api.call("POST", path + "/purge", "{\"selektor\": \"a = 1\"}"));
+            assertEquals(400, api.call("POST", path + "/purge?selector=a", ""));
+        }
+        JMSConsumer consumer = jms.createConsumer(jms.createQueue("ORDERS.IN"));
+        assertEquals(409, api.call("DELETE", "/jms/queues/ORDERS.IN", ""));
+        consumer.close();
+        assertEquals(204, api.call("DELETE", "/jms/queues/ORDERS.IN", ""));
+        assertEquals(204, api.call("DELETE", "/jms/topics/ORDERS.IN", ""));
+    }
+
+    @Test
+    void managesMessagesByCommandLine() {
+        String name = "jms/50% off";
+        node.ask("jms", "put", name, "deliveriesMax=3");
+        send("cli", "one");
+        assertEquals(1, node.ask("jms", "move", "cli", name).findValue("messages").asInt());
+        assertEquals(List.of("one"), node.ask("jms", "browse", name).findValuesAsText("preview"));
+        assertEquals(1, node.ask("jms", "retry", name).findValue("messages").asInt());
+        assertEquals(1, node.ask("jms", "purge", "cli", "--yes", "--selector", "JMSPriority = 4").findValue("messages").asInt());
+        assertEquals(0, CommandLine.tell(node.home(), "jms", "delete", name, "--yes").code());
+        assertFalse(node.ask("jms", "list").findValuesAsText("name").contains(name));
+    }
+
+    @Test
+    void exchangesMessagesWithRocketMqClients() throws Exception {
+        assertEquals(200, api.call("PUT", "/jms/queues/linked", "{\"rocketmqTopic\": \"linked\"}"));
+        String compressed = "x".repeat(10_000);
+        try (RocketClient client = ClientVersion.V4_9_8.connect(node.nameServer());
+                JMSConsumer consumer = jms.createConsumer(jms.createQueue("linked"))) {
+            client.producer("jms-test").send(Outgoing.of("linked", compressed));
+            assertEquals(compressed, new String(consumer.receiveBody(byte[].class, TIMEOUT_MS), StandardCharsets.UTF_8));
+        }
+        send("linked", "from JMS");
+        Awaitility.await().atMost(Duration.ofMillis(TIMEOUT_MS)).untilAsserted(() -> assertEquals(List.of(compressed, "from JMS"), node.bodies("linked")));
+    }
+
+    @Test
+    @CarriesOut(view = "JMS", value = {Action.SEE_JMS, Action.SEE_MESSAGES, Action.PUT_JMS_DESTINATION, Action.MOVE_JMS_MESSAGES, Action.PURGE_JMS_MESSAGES, Action.DELETE_JMS_DESTINATION})
+    void managesAQueue() {
+        send("a-source", "<b>hello</b>");
+        browser.go("/jms");
+        submit("#jms-create-queue", "#name", "a-target");
+        browser.clickCell("#destinations", "a-source");
+        browser.click("#jms-browse");
+        browser.seeText("#messages", "<b>hello</b>");
+        browser.click("#submit");
+        browser.seeGone("#messages");
+        submit("#jms-move", "#target", "a-target");
+        awaitAttribute("a-target", "depth", 1);
+        browser.clickCell("#destinations", "a-target");
+        submit("#jms-edit", "#deliveriesMax", "7");
+        awaitAttribute("a-target", "deliveriesMax", 7);
+        browser.picture("jms");
+        submit("#jms-purge", "#selector", "JMSPriority = 4");
+        awaitAttribute("a-target", "depth", 0);
+        browser.click("#jms-delete");
+        browser.click("#confirm");
+        browser.seeTextGone("#destinations", "a-target");
+    }
+
+    @Test
+    @CarriesOut(view = "JMS", value = {Action.DELETE_JMS_SUBSCRIPTION, Action.RESOLVE_JMS_TRANSACTION})
+    void removesASubscriptionAndResolvesATransaction() throws XAException {
+        jms.createSharedDurableConsumer(jms.createTopic("prices"), "abandoned").close();
+        try (XAJMSContext xa = factory.createXAContext()) {
+            Xid xid = new Branch();
+            xa.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            xa.createProducer().send(xa.createQueue("xa"), "in doubt");
+            xa.getXAResource().end(xid, XAResource.TMSUCCESS);
+            xa.getXAResource().prepare(xid);
+        }
+        assertEquals(List.of("abandoned"), node.ask("jms", "subscriptions").findValuesAsText("name"));
+        browser.go("/jms");
+        browser.clickCell("#subscriptions", "abandoned");
+        browser.click("#jms-unsubscribe");
+        browser.click("#confirm");
+        browser.seeTextGone("#subscriptions", "abandoned");
+        browser.seeGone("#confirm");
+        browser.clickCell("#transactions", "PREPARED");
+        browser.click("#jms-commit");
+        browser.click("#confirm");
+        awaitAttribute("xa", "depth", 1);
+        String xid = node.ask("jms", "transactions").findValue("xid").asText();
+        assertEquals(0, CommandLine.tell(node.home(), "jms", "resolve", xid, "forget", "--yes").code());
+        assertEquals(0, node.ask("jms", "transactions").size());
+    }
+
+    private void send(String queue, String text) {
+        jms.createProducer().send(jms.createQueue(queue), text);
+    }
+
+    private void submit(String button, String field, String value) {
+        browser.click(button);
+        browser.type(field, value);
+        browser.click("#submit");
+        browser.seeGone(field);
+    }
+
+    private void awaitAttribute(String queue, String name, long value) {
+        Awaitility.await().atMost(Duration.ofMillis(TIMEOUT_MS)).until(() -> api.get("/jms/queues/" + queue).contains("\"" + name + "\":" + value));
+    }
+
+    private record Branch() implements Xid {
+        @Override
+        public int getFormatId() { return 1; }
+
+        @Override
+        public byte[] getGlobalTransactionId() { return new byte[] {1}; }
+
+        @Override
+        public byte[] getBranchQualifier() { return new byte[] {2}; }
+    }
+}
