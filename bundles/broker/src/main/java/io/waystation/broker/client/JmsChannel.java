@@ -31,7 +31,7 @@ final class JmsChannel implements ClientLink {
 
     /** Counts a request, or with a negative size its response, and applies back pressure. */
     synchronized void addUnanswered(long bytes) {
-        unansweredBytes += bytes;
+        channel.flow().addRequestBytes(bytes); unansweredBytes += bytes;
         if (!isPaused && unansweredBytes > PAUSE_BYTES) {
             isPaused = true;
             channel.pauseReading();
@@ -50,7 +50,7 @@ final class JmsChannel implements ClientLink {
 
     @Override
     public boolean isWritable() {
-        return channel.isWritable();
+        return channel.flow().hasRoom();
     }
 
     @Override

@@ -204,7 +204,7 @@ public final class JmsService {
     private void load() {
         isLogSettled = false;
         hasState = true;
-        Rows rows = new Rows(log, refusal -> unload(refusal.text()));
+        Rows rows = new Rows(log, environment.clock().wallMs(), refusal -> unload(refusal.text()));
         JmsMaster loaded =
                 new JmsMaster(engine, environment, rows, isInOtherGroup, this::requestTurn);
         if (rows.isOpen()) {

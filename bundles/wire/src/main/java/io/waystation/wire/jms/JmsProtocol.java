@@ -11,7 +11,7 @@ public final class JmsProtocol {
     /** The priority of a message that states none. */
     public static final int DEFAULT_PRIORITY = 4;
 
-    /** Maximum length of a destination name, subscription name, client id or message group id. */
+    /** Maximum length of a destination name, subscription name or client id. */
     public static final int NAME_CHARS_MAX = 255;
 
     /** Maximum length of a message selector. */

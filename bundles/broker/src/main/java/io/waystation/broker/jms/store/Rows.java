@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 public final class Rows {
     private static final int CHECKPOINT_BYTES = 256 << 10;
     private static final int PAGE_ROWS = 4096;
-    private static final int ID_BLOCK = 1024;
+    private static final int ID_BLOCK = 1024; private static final int IDS_PER_MS = 4096;
 
     private final JmsLog log;
     private final Consumer<Refusal> onFailure;
@@ -54,12 +54,13 @@ public final class Rows {
      *
      * @param onFailure called at most once, when an entry is refused or in doubt
      */
-    public Rows(JmsLog log, Consumer<Refusal> onFailure) {
+    public Rows(JmsLog log, long nowMs, Consumer<Refusal> onFailure) {
         this.log = log;
         this.onFailure = onFailure;
         Row limit = get(Table.ID_LIMIT.key());
-        // The position jumps at an unclean election, past the ids that only the lost master used.
-        lastId = Math.max(log.appliedPosition(), limit == null ? 0 : limit.number());
+        // Clients may hold ids from a part of the log that was lost. The position jumps past those
+// at an unclean election, and the clock does after a restore.
+        lastId = Math.max(log.appliedPosition() + nowMs * IDS_PER_MS, limit == null ? 0 : limit.number());
     }
 
     /** Returns an id above all that any master has used. */
