@@ -24,6 +24,12 @@
       <artifactId>waystation-system-tests</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
+      <artifactId>waystation-jms</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The plugin that is dropped into a node; a jar in its folder, not on our class path. -->
     <dependency>
       <groupId>com.example.waystation</groupId>

@@ -16,6 +16,7 @@ import io.waystation.management.Republished;
 import io.waystation.management.Role;
 import io.waystation.management.Setting;
 import io.waystation.management.Topic;
+import io.waystation.webapp.api.JmsApi;
 import io.waystation.webapp.api.JsonBody;
 import io.waystation.webapp.api.NodeSetupApi;
 
@@ -97,6 +98,9 @@ final class ApiServlet extends HttpServlet {
 
     private @Nullable Object answer(HttpServletRequest request) throws IOException {
         String path = request.getPathInfo() == null ? "/" : request.getPathInfo();
+        if (path.startsWith(JmsApi.PREFIX)) {
+            return new JmsApi(operator(request).jms(), request).answer();
+        }
         String[] parts = path.substring(1).split("/", 3);
         String name = parts.length > 1 ? parts[1] : "";
         return switch (request.getMethod() + " " + pattern(parts)) {

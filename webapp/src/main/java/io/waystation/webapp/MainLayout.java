@@ -62,6 +62,7 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
         views.addItem(new SideNavItem(getTranslation("topics.title"), TopicsView.class));
         views.addItem(new SideNavItem(getTranslation("groups.title"), GroupsView.class));
         views.addItem(new SideNavItem(getTranslation("messages.title"), MessagesView.class));
+        views.addItem(new SideNavItem(getTranslation("jms.title"), JmsView.class));
         views.addItem(new SideNavItem(getTranslation("plugins.title"), PluginsView.class));
         if (operator.may(Action.SEE_USERS)) {
             views.addItem(new SideNavItem(getTranslation("users.title"), UsersView.class));

@@ -20,6 +20,7 @@ final class Views {
         TopicsView.class,
         GroupsView.class,
         MessagesView.class,
+        JmsView.class,
         PluginsView.class,
         UsersView.class,
         ClientUsersView.class,

@@ -17,6 +17,11 @@ import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.body.TopicOffset;
 import io.waystation.wire.body.TopicStatsTable;
 import io.waystation.wire.header.SettingsVersion;
+import io.waystation.wire.jms.JmsCommand;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.Names;
 import io.waystation.wire.message.StoredMessage;
@@ -105,6 +110,19 @@ public final class Admin {
         RemotingCommand request =
                 request(RequestCode.GET_BROKER_RUNTIME_INFO).add("stateDigest", true);
         return runtime(address, request).getOrDefault("waystation.stateDigest", "");
+    }
+
+    /** Runs a management command on the master of the JMS home group. Waystation only. */
+    public JmsFields jms(JmsCommand command, JmsFields arguments) {
+        Collection<String> masters =
+                await(core.routes().refresh(JmsProtocol.HOME_TOPIC)).masters().values();
+        if (masters.size() != 1) {
+            throw new WaystationException(Failure.UNAVAILABLE, "The JMS home group has no master");
+        }
+        RemotingCommand request =
+                JmsOperation.MANAGE.request(arguments.with(JmsField.NAME, command.name()));
+        return ask(
+                masters.iterator().next(), request, answer -> JmsFields.decode(answer.bodyBytes()));
     }
 
     // --- topics

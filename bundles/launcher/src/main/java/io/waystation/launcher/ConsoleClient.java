@@ -130,10 +130,19 @@ final class ConsoleClient implements AutoCloseable {
     }
 
     JsonNode post(String path, Map<String, ?> body) {
+        return sendJson("POST", path, body);
+    }
+
+    JsonNode put(String path, Map<String, ?> body) {
+        return sendJson("PUT", path, body);
+    }
+
+    private JsonNode sendJson(String method, String path, Map<String, ?> body) {
         try {
             return send(
                     request(path)
-                            .POST(
+                            .method(
+                                    method,
                                     HttpRequest.BodyPublishers.ofString(
                                             JSON.writeValueAsString(body))));
         } catch (JsonProcessingException e) {

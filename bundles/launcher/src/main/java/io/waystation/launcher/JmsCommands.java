@@ -1,14 +1,30 @@
 package io.waystation.launcher;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import picocli.CommandLine.Command;
-import java.util.Map;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import com.fasterxml.jackson.databind.JsonNode;
-import picocli.CommandLine.Mixin;
 
-@Command(name = "jms", description = "JMS queues, topics, subscriptions and transactions in doubt.",
-        subcommands = {JmsCommands.List.class, JmsCommands.Put.class, JmsCommands.Delete.class, JmsCommands.Browse.class, JmsCommands.Purge.class, JmsCommands.Move.class, JmsCommands.Retry.class, JmsCommands.Subscriptions.class, JmsCommands.Unsubscribe.class, JmsCommands.Transactions.class, JmsCommands.Resolve.class})
+import java.util.Map;
+
+@Command(
+        name = "jms",
+        description = "JMS queues, topics, subscriptions and transactions in doubt.",
+        subcommands = {
+            JmsCommands.List.class,
+            JmsCommands.Put.class,
+            JmsCommands.Delete.class,
+            JmsCommands.Browse.class,
+            JmsCommands.Purge.class,
+            JmsCommands.Move.class,
+            JmsCommands.Retry.class,
+            JmsCommands.Subscriptions.class,
+            JmsCommands.Unsubscribe.class,
+            JmsCommands.Transactions.class,
+            JmsCommands.Resolve.class
+        })
 final class JmsCommands extends CommandGroup {
     private static final String QUEUES = "/jms/queues";
 
@@ -40,7 +56,10 @@ final class JmsCommands extends CommandGroup {
 
     /** A command on some messages of a destination. */
     abstract static class OnMessages extends OnDestination {
-        @Option(names = "--selector", paramLabel = "SELECTOR", description = "Only messages that match this JMS selector.")
+        @Option(
+                names = "--selector",
+                paramLabel = "SELECTOR",
+                description = "Only messages that match this JMS selector.")
         String selector = "";
     }
 
@@ -50,7 +69,15 @@ final class JmsCommands extends CommandGroup {
 
         @Override
         void run(ConsoleClient client) {
-            print(client.get(kind.collection()), "name", "depth", "bytes", "delivering", "scheduled", "consumers", "rocketmqTopic");
+            print(
+                    client.get(kind.collection()),
+                    "name",
+                    "depth",
+                    "bytes",
+                    "delivering",
+                    "scheduled",
+                    "consumers",
+                    "rocketmqTopic");
         }
     }
 
@@ -58,12 +85,23 @@ final class JmsCommands extends CommandGroup {
     static final class Put extends OnDestination {
         @Mixin Kind kind = new Kind();
 
-        @Parameters(index = "1..*", paramLabel = "SETTING=VALUE", description = "messagesMax, bytesMax, deliveriesMax, redeliveryDelayMs, rocketmqTopic.")
+        @Parameters(
+                index = "1..*",
+                paramLabel = "SETTING=VALUE",
+                description =
+                        "messagesMax, bytesMax, deliveriesMax, redeliveryDelayMs, rocketmqTopic.")
         private Map<String, String> settings = Map.of();
 
         @Override
         void run(ConsoleClient client) {
-            printOne(client.put(path(kind.collection(), name, ""), settings), "name", "messagesMax", "bytesMax", "deliveriesMax", "redeliveryDelayMs", "rocketmqTopic");
+            printOne(
+                    client.put(path(kind.collection(), name, ""), settings),
+                    "name",
+                    "messagesMax",
+                    "bytesMax",
+                    "deliveriesMax",
+                    "redeliveryDelayMs",
+                    "rocketmqTopic");
         }
     }
 
@@ -85,7 +123,13 @@ final class JmsCommands extends CommandGroup {
 
         @Override
         void run(ConsoleClient client) {
-            JsonNode page = client.get(path(QUEUES, name, "/messages") + "&cursor=" + cursor + "&selector=" + ConsoleClient.encoded(selector));
+            JsonNode page =
+                    client.get(
+                            path(QUEUES, name, "/messages")
+                                    + "&cursor="
+                                    + cursor
+                                    + "&selector="
+                                    + ConsoleClient.encoded(selector));
             print(page.path("messages"), "id", "destination", "priority", "bodyBytes", "preview");
             if (!page.path("next").asText().isEmpty()) {
                 err().println("Next page: --cursor " + page.path("next").asText());
@@ -101,7 +145,10 @@ final class JmsCommands extends CommandGroup {
 
         @Override
         void run(ConsoleClient client) {
-            printOne(client.post(path(kind.collection(), name, "/purge"), Map.of("selector", selector)), "messages");
+            printOne(
+                    client.post(
+                            path(kind.collection(), name, "/purge"), Map.of("selector", selector)),
+                    "messages");
         }
     }
 
@@ -112,7 +159,11 @@ final class JmsCommands extends CommandGroup {
 
         @Override
         void run(ConsoleClient client) {
-            printOne(client.post(path(QUEUES, name, "/move"), Map.of("selector", selector, "target", target)), "messages");
+            printOne(
+                    client.post(
+                            path(QUEUES, name, "/move"),
+                            Map.of("selector", selector, "target", target)),
+                    "messages");
         }
     }
 
@@ -120,7 +171,9 @@ final class JmsCommands extends CommandGroup {
     static final class Retry extends OnMessages {
         @Override
         void run(ConsoleClient client) {
-            printOne(client.post(path(QUEUES, name, "/retry"), Map.of("selector", selector)), "messages");
+            printOne(
+                    client.post(path(QUEUES, name, "/retry"), Map.of("selector", selector)),
+                    "messages");
         }
     }
 
@@ -128,7 +181,16 @@ final class JmsCommands extends CommandGroup {
     static final class Subscriptions extends ConsoleCommand {
         @Override
         void run(ConsoleClient client) {
-            print(client.get("/jms/subscriptions"), "id", "topic", "clientId", "name", "durable", "depth", "consumers", "selector");
+            print(
+                    client.get("/jms/subscriptions"),
+                    "id",
+                    "topic",
+                    "clientId",
+                    "name",
+                    "durable",
+                    "depth",
+                    "consumers",
+                    "selector");
         }
     }
 
@@ -149,16 +211,31 @@ final class JmsCommands extends CommandGroup {
     static final class Transactions extends ConsoleCommand {
         @Override
         void run(ConsoleClient client) {
-            print(client.get("/jms/transactions"), "xid", "state", "startedAtMs", "sends", "acknowledgements");
+            print(
+                    client.get("/jms/transactions"),
+                    "xid",
+                    "state",
+                    "startedAtMs",
+                    "sends",
+                    "acknowledgements");
         }
     }
 
-    @Command(name = "resolve", description = "Decides an XA branch without its transaction manager.")
+    @Command(
+            name = "resolve",
+            description = "Decides an XA branch without its transaction manager.")
     static final class Resolve extends ConsoleCommand {
         /** Spelt as on the command line and in the API. */
-        enum Decision { commit, rollback, forget }
+        enum Decision {
+            commit,
+            rollback,
+            forget
+        }
 
-        @Parameters(index = "0", paramLabel = "XID", description = "As 'jms transactions' shows it.")
+        @Parameters(
+                index = "0",
+                paramLabel = "XID",
+                description = "As 'jms transactions' shows it.")
         private String xid = "";
 
         @Parameters(index = "1", paramLabel = "DECISION", description = "${COMPLETION-CANDIDATES}.")

@@ -37,6 +37,7 @@ import java.util.Objects;
             TopicCommand.class,
             GroupCommand.class,
             MessageCommand.class,
+            JmsCommands.class,
             BrokerGroupCommand.class,
             ConfigCommand.class,
             NodeCommand.class,

@@ -31,7 +31,7 @@ public record ClientUser(
             Stream.of(Permission.values()).map(Permission::toString).toList();
 
     private static final Pattern ACCESS_KEY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}");
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9%|_-]{0,255}\\*?");
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}%|_./:@$-]{0,255}\\*?");
 
     public ClientUser {
         topics = Collections.unmodifiableMap(new TreeMap<>(topics));

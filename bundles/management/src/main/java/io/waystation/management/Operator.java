@@ -214,6 +214,10 @@ public final class Operator {
         return messages;
     }
 
+    public JmsManagement jms() {
+        return new JmsManagement(this, cluster);
+    }
+
     public Plugins plugins() {
         return plugins;
     }

@@ -1,25 +1,29 @@
 package io.waystation.console;
 
-import io.waystation.management.Action;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import java.time.Duration;
-import java.util.List;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.waystation.jms.WaystationConnectionFactory;
+import io.waystation.management.Action;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.server.CommandLine;
+
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+
 import javax.jms.JMSConsumer;
 import javax.jms.JMSContext;
 import javax.jms.XAJMSContext;
@@ -83,7 +87,11 @@ final class JmsConsoleTest {
         assertEquals(1, node.ask("jms", "move", "cli", name).findValue("messages").asInt());
         assertEquals(List.of("one"), node.ask("jms", "browse", name).findValuesAsText("preview"));
         assertEquals(1, node.ask("jms", "retry", name).findValue("messages").asInt());
-        assertEquals(1, node.ask("jms", "purge", "cli", "--yes", "--selector", "JMSPriority = 4").findValue("messages").asInt());
+        assertEquals(
+                1,
+                node.ask("jms", "purge", "cli", "--yes", "--selector", "JMSPriority = 4")
+                        .findValue("messages")
+                        .asInt());
         assertEquals(0, CommandLine.tell(node.home(), "jms", "delete", name, "--yes").code());
         assertFalse(node.ask("jms", "list").findValuesAsText("name").contains(name));
     }
@@ -95,14 +103,30 @@ final class JmsConsoleTest {
         try (RocketClient client = ClientVersion.V4_9_8.connect(node.nameServer());
                 JMSConsumer consumer = jms.createConsumer(jms.createQueue("linked"))) {
             client.producer("jms-test").send(Outgoing.of("linked", compressed));
-            assertEquals(compressed, new String(consumer.receiveBody(byte[].class, TIMEOUT_MS), StandardCharsets.UTF_8));
+            assertEquals(
+                    compressed,
+                    new String(
+                            consumer.receiveBody(byte[].class, TIMEOUT_MS),
+                            StandardCharsets.UTF_8));
         }
         send("linked", "from JMS");
-        Awaitility.await().atMost(Duration.ofMillis(TIMEOUT_MS)).untilAsserted(() -> assertEquals(List.of(compressed, "from JMS"), node.bodies("linked")));
+        Awaitility.await()
+                .atMost(Duration.ofMillis(TIMEOUT_MS))
+                .untilAsserted(
+                        () -> assertEquals(List.of(compressed, "from JMS"), node.bodies("linked")));
     }
 
     @Test
-    @CarriesOut(view = "JMS", value = {Action.SEE_JMS, Action.SEE_MESSAGES, Action.PUT_JMS_DESTINATION, Action.MOVE_JMS_MESSAGES, Action.PURGE_JMS_MESSAGES, Action.DELETE_JMS_DESTINATION})
+    @CarriesOut(
+            view = "JMS",
+            value = {
+                Action.SEE_JMS,
+                Action.SEE_MESSAGES,
+                Action.PUT_JMS_DESTINATION,
+                Action.MOVE_JMS_MESSAGES,
+                Action.PURGE_JMS_MESSAGES,
+                Action.DELETE_JMS_DESTINATION
+            })
     void managesAQueue() {
         send("a-source", "<b>hello</b>");
         browser.go("/jms");
@@ -126,7 +150,9 @@ final class JmsConsoleTest {
     }
 
     @Test
-    @CarriesOut(view = "JMS", value = {Action.DELETE_JMS_SUBSCRIPTION, Action.RESOLVE_JMS_TRANSACTION})
+    @CarriesOut(
+            view = "JMS",
+            value = {Action.DELETE_JMS_SUBSCRIPTION, Action.RESOLVE_JMS_TRANSACTION})
     void removesASubscriptionAndResolvesATransaction() throws XAException {
         jms.createSharedDurableConsumer(jms.createTopic("prices"), "abandoned").close();
         try (XAJMSContext xa = factory.createXAContext()) {
@@ -136,7 +162,8 @@ final class JmsConsoleTest {
             xa.getXAResource().end(xid, XAResource.TMSUCCESS);
             xa.getXAResource().prepare(xid);
         }
-        assertEquals(List.of("abandoned"), node.ask("jms", "subscriptions").findValuesAsText("name"));
+        assertEquals(
+                List.of("abandoned"), node.ask("jms", "subscriptions").findValuesAsText("name"));
         browser.go("/jms");
         browser.clickCell("#subscriptions", "abandoned");
         browser.click("#jms-unsubscribe");
@@ -148,7 +175,8 @@ final class JmsConsoleTest {
         browser.click("#confirm");
         awaitAttribute("xa", "depth", 1);
         String xid = node.ask("jms", "transactions").findValue("xid").asText();
-        assertEquals(0, CommandLine.tell(node.home(), "jms", "resolve", xid, "forget", "--yes").code());
+        assertEquals(
+                0, CommandLine.tell(node.home(), "jms", "resolve", xid, "forget", "--yes").code());
         assertEquals(0, node.ask("jms", "transactions").size());
     }
 
@@ -164,17 +192,25 @@ final class JmsConsoleTest {
     }
 
     private void awaitAttribute(String queue, String name, long value) {
-        Awaitility.await().atMost(Duration.ofMillis(TIMEOUT_MS)).until(() -> api.get("/jms/queues/" + queue).contains("\"" + name + "\":" + value));
+        Awaitility.await()
+                .atMost(Duration.ofMillis(TIMEOUT_MS))
+                .until(() -> api.get("/jms/queues/" + queue).contains("\"" + name + "\":" + value));
     }
 
     private record Branch() implements Xid {
         @Override
-        public int getFormatId() { return 1; }
+        public int getFormatId() {
+            return 1;
+        }
 
         @Override
-        public byte[] getGlobalTransactionId() { return new byte[] {1}; }
+        public byte[] getGlobalTransactionId() {
+            return new byte[] {1};
+        }
 
         @Override
-        public byte[] getBranchQualifier() { return new byte[] {2}; }
+        public byte[] getBranchQualifier() {
+            return new byte[] {2};
+        }
     }
 }

@@ -1,21 +1,24 @@
 package io.waystation.webapp.api;
 
-import io.waystation.management.jms.DestinationKind;
-import java.util.HashMap;
-import java.io.IOException;
-import io.waystation.management.jms.JmsDestination;
 import io.waystation.management.JmsManagement;
-import io.waystation.management.jms.JmsTransaction;
-import java.util.Locale;
 import io.waystation.management.ManagementException;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.jms.DestinationKind;
+import io.waystation.management.jms.JmsDestination;
+import io.waystation.management.jms.JmsTransaction;
+
 import jakarta.servlet.http.HttpServletRequest;
+
 import org.eclipse.jetty.util.UrlEncoded;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Serves one request under {@code /api/v1/jms/}. */
 public final class JmsApi {
@@ -35,7 +38,8 @@ public final class JmsApi {
     /** Returns the response body, or null if there is none. */
     public @Nullable Object answer() throws IOException {
         String[] path = request.getPathInfo().substring(PREFIX.length()).split("/", -1);
-        DestinationKind kind = path[0].equals("topics") ? DestinationKind.TOPIC : DestinationKind.QUEUE;
+        DestinationKind kind =
+                path[0].equals("topics") ? DestinationKind.TOPIC : DestinationKind.QUEUE;
         String name = "";
         if (path.length > 1) {
             // The server rejects an encoded '/' or '%' in a path, so "-?name=..." is accepted too.
@@ -43,15 +47,18 @@ public final class JmsApi {
             path[1] = "*";
         }
         return switch (request.getMethod() + " " + String.join("/", path)) {
-            case "GET queues", "GET topics" -> jms.destinations().stream().filter(each -> each.kind() == kind).toList();
+            case "GET queues", "GET topics" ->
+                    jms.destinations().stream().filter(each -> each.kind() == kind).toList();
             case "GET queues/*", "GET topics/*" -> jms.destination(kind, name);
             case "PUT queues/*", "PUT topics/*" -> jms.put(kind, name, settings());
             case "DELETE queues/*", "DELETE topics/*" -> {
                 jms.delete(kind, name);
                 yield null;
             }
-            case "GET queues/*/messages" -> jms.browse(name, parameter(SELECTOR), parameter("cursor"));
-            case "POST queues/*/purge", "POST topics/*/purge" -> count(jms.purge(kind, name, body(SELECTOR).text(SELECTOR)));
+            case "GET queues/*/messages" ->
+                    jms.browse(name, parameter(SELECTOR), parameter("cursor"));
+            case "POST queues/*/purge", "POST topics/*/purge" ->
+                    count(jms.purge(kind, name, body(SELECTOR).text(SELECTOR)));
             case "POST queues/*/move" -> {
                 JsonBody body = body("target", SELECTOR);
                 yield count(jms.move(name, body.text("target"), body.text(SELECTOR)));
@@ -63,8 +70,11 @@ public final class JmsApi {
                 yield null;
             }
             case "GET transactions" -> jms.transactions();
-            case "POST transactions/*/commit", "POST transactions/*/rollback", "POST transactions/*/forget" -> {
-                jms.resolve(name, JmsTransaction.Decision.valueOf(path[2].toUpperCase(Locale.ROOT)));
+            case "POST transactions/*/commit",
+                    "POST transactions/*/rollback",
+                    "POST transactions/*/forget" -> {
+                jms.resolve(
+                        name, JmsTransaction.Decision.valueOf(path[2].toUpperCase(Locale.ROOT)));
                 yield null;
             }
             default -> throw new ManagementException(Reason.NOT_FOUND, "the API has no such path");
@@ -73,9 +83,14 @@ public final class JmsApi {
 
     private Map<String, Object> settings() throws IOException {
         String topic = JmsDestination.ROCKETMQ_TOPIC;
-        JsonBody body = body(Stream.concat(JmsDestination.NUMERIC_SETTINGS.stream(), Stream.of(topic)).toArray(String[]::new));
+        JsonBody body =
+                body(
+                        Stream.concat(JmsDestination.NUMERIC_SETTINGS.stream(), Stream.of(topic))
+                                .toArray(String[]::new));
         Map<String, Object> settings = new HashMap<>();
-        JmsDestination.NUMERIC_SETTINGS.stream().filter(body::has).forEach(field -> settings.put(field, body.longValue(field)));
+        JmsDestination.NUMERIC_SETTINGS.stream()
+                .filter(body::has)
+                .forEach(field -> settings.put(field, body.longValue(field)));
         if (body.has(topic)) {
             settings.put(topic, body.text(topic));
         }
@@ -87,7 +102,8 @@ public final class JmsApi {
         JsonBody body = JsonBody.read(request.getInputStream());
         body.allowOnly(fields);
         if (!query().keySet().stream().allMatch("name"::equals)) {
-            throw new ManagementException(Reason.INVALID, "This request takes its arguments in the JSON body");
+            throw new ManagementException(
+                    Reason.INVALID, "This request takes its arguments in the JSON body");
         }
         return body;
     }

@@ -31,7 +31,8 @@ final class JmsChannel implements ClientLink {
 
     /** Counts a request, or with a negative size its response, and applies back pressure. */
     synchronized void addUnanswered(long bytes) {
-        channel.flow().addRequestBytes(bytes); unansweredBytes += bytes;
+        channel.flow().addRequestBytes(bytes);
+        unansweredBytes += bytes;
         if (!isPaused && unansweredBytes > PAUSE_BYTES) {
             isPaused = true;
             channel.pauseReading();

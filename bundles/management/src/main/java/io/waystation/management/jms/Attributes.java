@@ -2,7 +2,9 @@ package io.waystation.management.jms;
 
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
+
 import java.util.Objects;
+
 /** The named attributes of an item in a broker's response. */
 record Attributes(JmsFields item) {
     long number(String name) {

@@ -2,6 +2,7 @@ package io.waystation.management.jms;
 
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
+
 /**
  * A subscription to a JMS topic.
  *
@@ -9,10 +10,28 @@ import io.waystation.wire.jms.JmsFields;
  * @param name empty for an unshared non-durable subscription
  * @param depth unacknowledged messages
  */
-public record JmsSubscription(String id, String topic, String clientId, String name, boolean durable, boolean shared, String selector, long depth, long consumers) {
+public record JmsSubscription(
+        String id,
+        String topic,
+        String clientId,
+        String name,
+        boolean durable,
+        boolean shared,
+        String selector,
+        long depth,
+        long consumers) {
     /** Reads an item of a broker's response. */
     public static JmsSubscription of(JmsFields item) {
         Attributes values = new Attributes(item);
-        return new JmsSubscription(values.text("id"), item.get(JmsField.DESTINATION).name(), item.get(JmsField.CLIENT_ID), item.get(JmsField.NAME), item.is(JmsField.DURABLE), item.is(JmsField.SHARED), item.get(JmsField.SELECTOR), values.number("depth"), values.number("consumers"));
+        return new JmsSubscription(
+                values.text("id"),
+                item.get(JmsField.DESTINATION).name(),
+                item.get(JmsField.CLIENT_ID),
+                item.get(JmsField.NAME),
+                item.is(JmsField.DURABLE),
+                item.is(JmsField.SHARED),
+                item.get(JmsField.SELECTOR),
+                values.number("depth"),
+                values.number("consumers"));
     }
 }

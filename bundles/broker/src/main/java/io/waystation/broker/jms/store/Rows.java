@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 public final class Rows {
     private static final int CHECKPOINT_BYTES = 256 << 10;
     private static final int PAGE_ROWS = 4096;
-    private static final int ID_BLOCK = 1024; private static final int IDS_PER_MS = 4096;
+    private static final int ID_BLOCK = 1024;
+    private static final int IDS_PER_MS = 4096;
 
     private final JmsLog log;
     private final Consumer<Refusal> onFailure;
@@ -59,8 +60,11 @@ public final class Rows {
         this.onFailure = onFailure;
         Row limit = get(Table.ID_LIMIT.key());
         // Clients may hold ids from a part of the log that was lost. The position jumps past those
-// at an unclean election, and the clock does after a restore.
-        lastId = Math.max(log.appliedPosition() + nowMs * IDS_PER_MS, limit == null ? 0 : limit.number());
+        // at an unclean election, and the clock does after a restore.
+        lastId =
+                Math.max(
+                        log.appliedPosition() + nowMs * IDS_PER_MS,
+                        limit == null ? 0 : limit.number());
     }
 
     /** Returns an id above all that any master has used. */
