@@ -154,7 +154,7 @@ final class ActionTableTest {
             texts.load(reader);
         }
         Map<String, Set<Offer>> views = new TreeMap<>();
-        try (Stream<Path> files = Files.list(VIEWS)) {
+        try (Stream<Path> files = Files.walk(VIEWS).filter(Files::isRegularFile)) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 String code = Files.readString(file);
                 Matcher title = TITLE.matcher(code);

@@ -26,7 +26,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** A producer of our client that sends one message after the other, in order. */
-final class PlannedLoad implements AutoCloseable {
+public final class PlannedLoad implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PlannedLoad.class);
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(6);
@@ -51,7 +51,7 @@ final class PlannedLoad implements AutoCloseable {
 
     private long longestNs;
 
-    PlannedLoad(String nameServers, String topic) {
+    public PlannedLoad(String nameServers, String topic) {
         this.topic = topic;
         client = Waystation.connect(ClientOptions.of(nameServers));
         producer = client.producer(ProducerOptions.group("planned").timeoutMs(SEND_MS_MAX));
@@ -77,7 +77,7 @@ final class PlannedLoad implements AutoCloseable {
     }
 
     /** Until some more are acknowledged. */
-    void awaitMore() {
+    public void awaitMore() {
         int target = acknowledged.get() + MORE;
         long startNs = System.nanoTime();
         while (acknowledged.get() < target) {
@@ -89,7 +89,7 @@ final class PlannedLoad implements AutoCloseable {
     }
 
     /** Ends it: no send has failed, each is there, and in order but for copies. */
-    void check() throws InterruptedException {
+    public void check() throws InterruptedException {
         ended = true;
         thread.join();
         LOG.info(

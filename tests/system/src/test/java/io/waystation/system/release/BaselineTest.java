@@ -1,0 +1,93 @@
+package io.waystation.system.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Everything that the previous release offered to programs is still there. Additions pass. */
+final class BaselineTest {
+
+    static List<String> modules() {
+        return JavaApi.MODULES;
+    }
+
+    @ParameterizedTest
+    @MethodSource("modules")
+    void javaApiIsCompatible(String module) throws Exception {
+        List<String> released =
+                Files.readAllLines(Release.RECORDED.resolve("api-" + module + ".txt"));
+        assertEquals(
+                List.of(), breaks(Set.copyOf(released), JavaApi.describe(Release.CURRENT, module)));
+    }
+
+    @Test
+    void removalsAndNewAbstractMethodsAreBreaks() {
+        Set<String> released = Set.of("A: extensible", "A: void a()", "A: abstract void b()");
+        Set<String> current =
+                Set.of(
+                        "A: extensible",
+                        "A: void b()",
+                        "A: abstract void c()",
+                        "A: void d()",
+                        "B: abstract void e()");
+        assertEquals(
+                List.of("removed A: void a()", "added A: abstract void c()"),
+                breaks(released, current));
+    }
+
+    @Test
+    void commandsFlagsAndSettingsRemain() throws Exception {
+        Set<String> missing =
+                new TreeSet<>(Files.readAllLines(Release.RECORDED.resolve("cli.txt")));
+        missing.removeAll(CommandSyntax.describe(Release.CURRENT));
+        assertEquals(Set.of(), missing);
+    }
+
+    @Test
+    void spiVersionsStayInTheRangeThatReleasedPluginsImport() throws IOException {
+        try (JarFile jar = new JarFile(Release.CURRENT.jar("spi").toFile())) {
+            String exports = jar.getManifest().getMainAttributes().getValue("Export-Package");
+            assertEquals(
+                    List.of("0"),
+                    Pattern.compile("version=\"([0-9]+)")
+                            .matcher(exports)
+                            .results()
+                            .map(version -> version.group(1))
+                            .distinct()
+                            .toList(),
+                    exports);
+        }
+    }
+
+    private static List<String> breaks(Set<String> released, Set<String> current) {
+        Stream<String> removed =
+                released.stream()
+                        .filter(
+                                line ->
+                                        !current.contains(line)
+                                                && !current.contains(
+                                                        line.replace(JavaApi.ABSTRACT, ": ")))
+                        .map(line -> "removed " + line);
+        Stream<String> added =
+                current.stream()
+                        .filter(line -> line.contains(JavaApi.ABSTRACT) && !released.contains(line))
+                        .filter(
+                                line ->
+                                        released.contains(
+                                                line.substring(0, line.indexOf(':'))
+                                                        + JavaApi.EXTENSIBLE))
+                        .map(line -> "added " + line);
+        return Stream.concat(removed.sorted(), added.sorted()).toList();
+    }
+}

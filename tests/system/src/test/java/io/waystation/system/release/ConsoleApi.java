@@ -1,0 +1,94 @@
+package io.waystation.system.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.system.drill.ThreeNodes;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Properties;
+
+/** A node's HTTP API, used as the administrator of the test data. */
+final class ConsoleApi implements AutoCloseable {
+
+    /** The name of both the console account and the client user. */
+    static final String USER = "fixture";
+
+    static final String SECRET = "only-for-release-tests-7";
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final Path home;
+    private final String root;
+    private String token = "";
+
+    ConsoleApi(Path home) throws IOException {
+        this.home = home;
+        Properties settings = new Properties();
+        try (InputStream in = Files.newInputStream(home.resolve("etc/waystation.properties"))) {
+            settings.load(in);
+        }
+        root = "http://127.0.0.1:" + settings.getProperty("console.port") + "/api/v1";
+    }
+
+    /** Creates the account and the client user. */
+    void createUsers() throws IOException, InterruptedException {
+        get("/openapi.json");
+        String code = Files.readString(home.resolve("data/setup-code")).strip();
+        token =
+                post("/set-up", Map.of("code", code, "name", USER, "password", SECRET))
+                        .path("token")
+                        .asText();
+        post(
+                "/client-users",
+                Map.of("accessKey", USER, "secretKey", SECRET, "administrator", true));
+    }
+
+    JsonNode signIn() {
+        JsonNode session =
+                Deployment.eventually()
+                        .until(
+                                () -> post("/session", Map.of("name", USER, "password", SECRET)),
+                                response -> true);
+        token = session.path("token").asText();
+        return session;
+    }
+
+    JsonNode get(String path) {
+        return Deployment.eventually().until(() -> send(request(path)), response -> true);
+    }
+
+    JsonNode post(String path, Map<String, ?> body) throws IOException, InterruptedException {
+        return send(
+                request(path)
+                        .POST(
+                                HttpRequest.BodyPublishers.ofString(
+                                        ThreeNodes.JSON.writeValueAsString(body))));
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create(root + path))
+                .timeout(Deployment.TIMEOUT)
+                .header("Authorization", "Bearer " + token);
+    }
+
+    private JsonNode send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<String> response =
+                http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() / 100 != 2) {
+            throw new IOException(response + " " + response.body());
+        }
+        return ThreeNodes.JSON.readTree(response.body());
+    }
+
+    @Override
+    public void close() {
+        http.close();
+    }
+}

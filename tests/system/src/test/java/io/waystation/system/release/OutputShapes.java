@@ -1,0 +1,143 @@
+package io.waystation.system.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.system.drill.ThreeNodes;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The HTTP routes, JSON fields with their types, and table columns of a running fixture. */
+final class OutputShapes {
+
+    private static final List<String> PATHS =
+            List.of(
+                    "/status",
+                    "/alarms",
+                    "/settings",
+                    "/history?last=hour",
+                    "/broker-groups",
+                    "/broker-groups/g1",
+                    "/nodes",
+                    "/nodes/n1/restart",
+                    "/backups",
+                    "/quarantine",
+                    "/topics",
+                    "/topics/Orders",
+                    "/zone-traffic",
+                    "/groups",
+                    "/groups/Billing",
+                    "/messages/Orders?key=key7",
+                    "/client-users",
+                    "/access-control",
+                    "/plugins",
+                    "/audit");
+    private static final List<String> CLUSTER_PATHS =
+            List.of(
+                    "/broker-groups/g1/history",
+                    "/broker-groups/g1/hand-over?to=n2",
+                    "/broker-groups/g1/remove-replica?node=n3",
+                    "/configuration",
+                    "/configuration/history",
+                    "/voters",
+                    "/voters/n3/remove");
+    private static final List<String> COMMANDS =
+            List.of(
+                    "topic list",
+                    "topic show Orders",
+                    "group list",
+                    "group show Billing",
+                    "broker-group list",
+                    "node list",
+                    "quarantine list");
+    private static final List<String> CLUSTER_COMMANDS =
+            List.of("broker-group history g1", "config history", "voter list");
+    private static final List<String> JSON_COMMANDS =
+            List.of(
+                    "status",
+                    "send Orders text",
+                    "message find Orders --key key7",
+                    "broker-group show g1");
+
+    private final Set<String> lines = new TreeSet<>();
+
+    /** Paths of empty arrays and maps, which say nothing about the shape of their elements. */
+    private final Set<String> empty = new TreeSet<>();
+
+    OutputShapes(Deployment nodes) throws IOException {
+        try (ConsoleApi api = nodes.api()) {
+            add("POST /session $", api.signIn());
+            api.get("/openapi.json")
+                    .path("paths")
+                    .forEachEntry(
+                            (path, methods) ->
+                                    methods.fieldNames()
+                                            .forEachRemaining(
+                                                    method ->
+                                                            lines.add(
+                                                                    "route " + path + " "
+                                                                            + method)));
+            select(nodes, PATHS, CLUSTER_PATHS)
+                    .forEach(path -> add("GET " + path + " $", api.get(path)));
+        }
+        for (String command : select(nodes, COMMANDS, CLUSTER_COMMANDS)) {
+            addJson(nodes, command);
+            String[] columns =
+                    nodes.run(command.split(" ", -1))
+                            .lines()
+                            .findFirst()
+                            .orElse("")
+                            .split(" {2,}", -1);
+            for (int i = 0; i < columns.length; i++) {
+                lines.add("waystation " + command + " column " + (i + 1) + " " + columns[i]);
+            }
+        }
+        for (String command : JSON_COMMANDS) {
+            addJson(nodes, command);
+        }
+    }
+
+    Set<String> lines() {
+        return lines;
+    }
+
+    /** Returns the lines of a golden file that no longer hold. */
+    List<String> missingOf(List<String> golden) {
+        return golden.stream()
+                .filter(line -> !lines.contains(line) && empty.stream().noneMatch(line::startsWith))
+                .toList();
+    }
+
+    private static List<String> select(
+            Deployment nodes, List<String> always, List<String> inCluster) {
+        return nodes.isStandalone()
+                ? always
+                : Stream.concat(always.stream(), inCluster.stream()).toList();
+    }
+
+    private void addJson(Deployment nodes, String command) throws IOException {
+        add(
+                "waystation " + command + " --json $",
+                ThreeNodes.JSON.readTree(nodes.run((command + " --json").split(" ", -1))));
+    }
+
+    private void add(String path, JsonNode value) {
+        if (value.isNull()) {
+            return;
+        }
+        lines.add(path + " " + value.getNodeType().name().toLowerCase(Locale.ROOT));
+        if (value.isContainerNode() && value.isEmpty()) {
+            empty.add(path + (value.isArray() ? "[]" : ".<node>"));
+        } else if (value.isArray()) {
+            value.forEach(element -> add(path + "[]", element));
+        } else {
+            value.forEachEntry(
+                    (name, field) ->
+                            add(path + "." + name.replaceAll("^n[0-9]$", "<node>"), field));
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.waystation.system.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.system.server.Locations;
+
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** An installed tree: that of this build, or that of the previous release. */
+record Release(Path tree) {
+
+    static final String PREVIOUS_COMMIT = "fe3234f";
+    static final Release CURRENT = new Release(Locations.installation());
+
+    /** Fixtures and baselines that the previous release wrote. */
+    static final Path RECORDED =
+            Locations.root().resolve("tests/system/releases/" + PREVIOUS_COMMIT);
+
+    private static final long COMMAND_MINUTES_MAX = 30;
+
+    /** Returns the tree that {@code -Dwaystation.previous} names, or builds it from git history. */
+    static synchronized Release previous() throws IOException, InterruptedException {
+        String given = System.getProperty("waystation.previous", "");
+        if (!given.isEmpty()) {
+            return new Release(Path.of(given));
+        }
+        Path source = Locations.root().resolve("tests/system/target/release-" + PREVIOUS_COMMIT);
+        Path built = source.resolve("built");
+        if (Files.notExists(built)) {
+            String archive = Files.createDirectories(source).resolve("source.tar").toString();
+            execute(
+                    new ProcessBuilder(
+                            "git",
+                            "-C",
+                            Locations.root().toString(),
+                            "archive",
+                            "-o",
+                            archive,
+                            PREVIOUS_COMMIT));
+            execute(new ProcessBuilder("tar", "-xf", archive, "-C", source.toString()));
+            execute(
+                    new ProcessBuilder(
+                                    "mvn",
+                                    "-B",
+                                    "-q",
+                                    "package",
+                                    "-DskipTests",
+                                    "-pl",
+                                    "installer",
+                                    "-am")
+                            .directory(source.toFile()));
+            Files.createFile(built);
+        }
+        return new Release(source.resolve("installer/target/waystation"));
+    }
+
+    Path program() {
+        return tree.resolve("bin/waystation");
+    }
+
+    /** Runs a {@code waystation} command that must succeed, and returns its standard output. */
+    String run(Path home, String... arguments) throws IOException, InterruptedException {
+        // These two write to System.out, which only a separate process can capture.
+        if (equals(CURRENT) && !List.of("status", "backup").contains(arguments[0])) {
+            Outcome outcome = CommandLine.tell(home, arguments);
+            assertEquals(0, outcome.code(), () -> List.of(arguments) + ": " + outcome);
+            return outcome.out();
+        }
+        ProcessBuilder command = new ProcessBuilder(program().toString(), "--home=" + home);
+        command.command().addAll(List.of(arguments));
+        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        return execute(command);
+    }
+
+    private static String execute(ProcessBuilder command) throws IOException, InterruptedException {
+        Path out =
+                Files.createTempFile(
+                        Files.createDirectories(Locations.servers()), "release", ".out");
+        Path err = Files.createTempFile(Locations.servers(), "release", ".err");
+        Process process = command.redirectOutput(out.toFile()).redirectError(err.toFile()).start();
+        try {
+            assertTrue(
+                    process.waitFor(COMMAND_MINUTES_MAX, TimeUnit.MINUTES),
+                    command.command()::toString);
+        } finally {
+            process.destroyForcibly();
+        }
+        String output = Files.readString(out);
+        assertEquals(
+                0, process.exitValue(), command.command() + ": " + output + Files.readString(err));
+        return output;
+    }
+
+    Path jar(String module) throws IOException {
+        return libraries().stream()
+                .filter(jar -> jar.toFile().getName().startsWith("waystation-" + module + "-"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns a class loader for the launcher and its libraries, isolated from the test's. */
+    URLClassLoader classLoader() throws IOException {
+        List<URL> urls = new ArrayList<>();
+        for (Path jar : libraries()) {
+            urls.add(jar.toUri().toURL());
+        }
+        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
+    private List<Path> libraries() throws IOException {
+        try (Stream<Path> files = Files.list(tree.resolve("lib"))) {
+            return files.filter(file -> file.toString().endsWith(".jar")).toList();
+        }
+    }
+}
