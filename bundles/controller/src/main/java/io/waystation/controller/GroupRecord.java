@@ -170,7 +170,7 @@ public record GroupRecord(
     }
 
     /** Whether all of the set, and all that left it in doubt, is back with the data it had. */
-    boolean isAllBack() {
+    public boolean isAllBack() {
         return Stream.concat(inSync.stream(), leftInDoubt.stream())
                 .allMatch(
                         node -> {

@@ -102,7 +102,9 @@ public record UncleanElection(
         if (!whole.isEmpty()) {
             return whole.getFirst() + " has every message, and becomes master by itself";
         }
-        return group.phase() != Phase.SETTLED && there.containsAll(group.inSync())
+        return group.phase() != Phase.SETTLED
+                        && group.isAllBack()
+                        && there.containsAll(group.inSync())
                 ? "all that were in sync are back, and the longest log wins by itself"
                 : "";
     }
