@@ -78,7 +78,7 @@ record Fixture(String strategy) {
                 Waystation client = nodes.connect()) {
             api.signIn();
             if (strategy.equals("sync")) {
-                // All replicas have moved to another disk, so only an operator can elect one.
+                // If all replicas have moved to another disk, only an operator can elect one.
                 Deployment.eventually()
                         .until(
                                 () ->

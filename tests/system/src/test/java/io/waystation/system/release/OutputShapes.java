@@ -137,7 +137,7 @@ final class OutputShapes {
         } else {
             value.forEachEntry(
                     (name, field) ->
-                            add(path + "." + name.replaceAll("^n[0-9]$", "<node>"), field));
+                            add(path + "." + name.replaceAll("^n?[0-9]+$", "<node>"), field));
         }
     }
 }

@@ -10,7 +10,6 @@ import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.LocalCluster;
-import io.waystation.system.server.ServerKind;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -78,10 +77,7 @@ final class ReleaseRecorder {
         // The release that wrote the fixture must pass the same checks as its successors.
         try (Deployment nodes =
                 new Deployment(
-                        Release.previous(),
-                        fixture.strategy(),
-                        1,
-                        ServerKind.WAYSTATION.emptyFolder())) {
+                        Release.previous(), fixture.strategy(), 1, folder.resolve("reopened"))) {
             fixture.openAndVerify(nodes);
             Files.write(fixture.shapes(), new OutputShapes(nodes).lines());
         }
