@@ -79,7 +79,7 @@ final class RetentionWriter {
         this.environment = environment;
         this.rules = participation::retention;
         this.keptBytesMax = setup.pending().keptBytesMax();
-        this.unread = new UnreadScanner(parts.state, store);
+        this.unread = new UnreadScanner(parts.state, store, holds::isTracked);
         this.clockGuard = new ClockGuard(environment.clock(), this::hasMessages);
         this.report = new TrimReport(parts.events, store, environment.clock());
         this.alarms =
@@ -111,7 +111,7 @@ final class RetentionWriter {
         saved =
                 Objects.requireNonNullElse(
                         RetentionCheckpoint.read(store.state()),
-                        new RetentionCheckpoint(activeMs, 0, 0, unreadDeleted));
+                        RetentionCheckpoint.readLocal(store.log().meta(), activeMs));
         unreadDeleted = saved.unreadDeleted();
         clockGuard.start(saved);
         isUrgent = clockGuard.isPaused();
@@ -217,6 +217,9 @@ final class RetentionWriter {
         long to = Math.max(byAge, Math.max(bySize, byDisk));
         Cause cause = to == byAge ? Cause.AGE : to == bySize ? Cause.SIZE : Cause.DISK;
         boolean isDiskPressure = byDisk != NOTHING;
+        if (nowNs() - nextDiskTrimNs >= 0) {
+            holder = null;
+        }
         if (write(to, cause, isDiskPressure) && isDiskPressure) {
             nextDiskTrimNs = nowNs() + DISK_PAUSE_NS;
         }
@@ -298,6 +301,8 @@ final class RetentionWriter {
                             EntryKind.RETENTION, EntryCodec.VERSION, RetentionCheckpoint.LENGTH));
             batch.endEntry();
             afterCommit(() -> saved = checkpoint);
+        } else if (checkpoint.saveLocally(store.log().meta())) {
+            saved = checkpoint;
         }
     }
 
@@ -331,7 +336,7 @@ final class RetentionWriter {
                             return false;
                         });
         try {
-            return hasHalf[0] || store.finder().earliestStoreTimeMs() >= 0;
+            return hasHalf[0] || unread.hasMessages();
         } catch (WaystationException damaged) {
             return true;
         }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Finds unread messages from the applied consumer offsets and the queue indexes, without reading
@@ -29,6 +30,7 @@ final class UnreadScanner {
 
     private final GroupState state;
     private final GroupStore store;
+    private final Predicate<String> isTrackedByHold;
 
     /** A queue with the offsets of the consumer groups that have not reached its end. */
     private record LaggingQueue(String topic, QueueIndex index, Map<String, Long> offsets) {
@@ -44,16 +46,32 @@ final class UnreadScanner {
 
     private record Subscription(String consumerGroup, String topic) {}
 
-    UnreadScanner(GroupState state, GroupStore store) {
+    UnreadScanner(GroupState state, GroupStore store, Predicate<String> isTrackedByHold) {
         this.state = state;
         this.store = store;
+        this.isTrackedByHold = isTrackedByHold;
     }
 
-    /** Returns the position of the oldest unread message, or the limit if that is lower. */
+    /** Returns whether any queue has a message, read or not. */
+    boolean hasMessages() {
+        List<LaggingQueue> written = new ArrayList<>();
+        state.topics().forEach(topic -> addLagging(topic, Set.of(NO_GROUP), written));
+        return written.stream().anyMatch(queue -> queue.firstUnread() < queue.index.nextOffset());
+    }
+
+    /**
+     * Returns the position of the oldest unread message, or the limit if that is lower; 0 if an
+     * index is damaged.
+     */
     long firstPosition(long limit) {
         long first = limit;
         for (LaggingQueue queue : laggingQueues()) {
-            first = Math.min(first, queue.index.positionFrom(queue.firstUnread()));
+            try {
+                first = Math.min(first, queue.index.positionFrom(queue.firstUnread()));
+            } catch (WaystationException e) {
+                reportDamage(queue, e);
+                return 0;
+            }
         }
         return first;
     }
@@ -86,16 +104,17 @@ final class UnreadScanner {
                     });
             return queue.messagesBetween(queue.firstUnread(), end);
         } catch (WaystationException e) {
-            if (e.category() != WaystationException.Category.ERROR) {
-                throw e;
-            }
-            // A damaged index must not keep its own segment from expiring.
-            LOG.warn(
-                    "Failed to count the unread messages of topic {}: {}",
-                    queue.topic,
-                    e.getMessage());
+            reportDamage(queue, e);
             return 0;
         }
+    }
+
+    /** A damaged index must not keep the age and size limits from deleting its segment. */
+    private static void reportDamage(LaggingQueue queue, WaystationException e) {
+        if (e.category() != WaystationException.Category.ERROR) {
+            throw e;
+        }
+        LOG.warn("Failed to find the unread messages of topic {}: {}", queue.topic, e.getMessage());
     }
 
     private List<LaggingQueue> laggingQueues() {
@@ -103,8 +122,9 @@ final class UnreadScanner {
         List<LaggingQueue> lagging = new ArrayList<>();
         for (TopicSettings topic : state.topics()) {
             // Trace records are queried by key, never consumed.
-            Set<String> fallback =
-                    topic.name().equals(Names.TRACE_TOPIC) ? Set.of() : Set.of(NO_GROUP);
+            boolean needsNoGroup =
+                    topic.name().equals(Names.TRACE_TOPIC) || isTrackedByHold.test(topic.name());
+            Set<String> fallback = needsNoGroup ? Set.of() : Set.of(NO_GROUP);
             addLagging(topic, readers.getOrDefault(topic.number(), fallback), lagging);
         }
         return lagging;

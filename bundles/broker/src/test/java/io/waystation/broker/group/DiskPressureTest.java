@@ -157,6 +157,31 @@ final class DiskPressureTest extends PopFixture {
         release(Long.MAX_VALUE);
         assertEquals(List.of("release refused INVALID"), group.takeTold());
         assertEquals(10, left("T"));
+
+        group.engine.trimHolds().remove("a mirror");
+        fillTo(82);
+        assertEquals(List.of(), subjects("DISK_PRESSURE"));
+    }
+
+    @Test
+    void aTopicThatAHoldTracksNeedsNoConsumerGroup() {
+        start(0, DEFAULT);
+        group.engine.trimHolds().setTrackedTopics("linked"::equals);
+        send("linked", 10);
+        send("T", 10);
+        fillTo(86);
+        assertEquals(List.of(0, 10), List.of(left("linked"), left("T")));
+    }
+
+    @Test
+    void aDamagedIndexHoldsTheDiskLimitButNotTheAgeLimit() {
+        start(600_000, DEFAULT);
+        send("T", 10);
+        group.store.damage(queue());
+        fillTo(86);
+        assertEquals(0, group.store.queue(queue()).minOffset());
+        group.pass(700_000);
+        assertEquals(10, group.store.queue(queue()).minOffset());
     }
 
     @Test

@@ -70,6 +70,11 @@ public final class MemoryGroupStore implements GroupStore {
         appliedPosition = log.bounds().endPosition();
     }
 
+    /** Makes every read of a queue fail. */
+    public void damage(long queue) {
+        queueOf(queue).isDamaged = true;
+    }
+
     public void diskFull(boolean isFull) {
         isDiskFull = isFull;
     }

@@ -17,6 +17,7 @@ final class MemoryQueue implements QueueIndex {
     private final List<Entry> entries = new ArrayList<>();
     private final BooleanSupplier inMemory;
     private long minOffset;
+    volatile boolean isDamaged;
 
     /**
      * @param inMemory whether it says that reads need no disk
@@ -62,6 +63,7 @@ final class MemoryQueue implements QueueIndex {
     @Override
     public synchronized QueueRead read(
             long offset, Limits limits, IntPredicate tags, MessageSink sink) {
+        Check.input(!isDamaged, "the index is damaged");
         long at = Math.max(offset, minOffset);
         int count = 0;
         int bytes = 0;

@@ -1,5 +1,8 @@
 package io.waystation.broker.memory;
 
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 
@@ -11,6 +14,17 @@ public final class StepEnvironment implements NodeEnvironment, NodeClock {
     private final Random random = new Random(1);
     private long wallMs = 1_800_000_000_000L;
     private long monotonicNs = 1_000;
+
+    private ClusterFeatures features = ClusterFeatures.latest();
+
+    public void setFeatureLevel(FeatureLevel level) {
+        features = ClusterFeatures.fixed(level, ClusterId.generate(random));
+    }
+
+    @Override
+    public ClusterFeatures features() {
+        return features;
+    }
 
     public void advanceMs(long ms) {
         wallMs += ms;

@@ -34,6 +34,10 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -112,6 +116,21 @@ final class VoterDiskTest {
         NodesOfCluster.await(
                 () -> keys().containsAll(Set.of("before", "after", "later")),
                 () -> "all keys in " + keys());
+    }
+
+    /** H2 closes a database in this way when a write to its file fails. */
+    @Test
+    void recoversFromAClosedDatabase() throws SQLException {
+        try (Connection connection =
+                        DriverManager.getConnection(
+                                "jdbc:h2:file:"
+                                        + directory.resolve("controller")
+                                        + ";IFEXISTS=TRUE");
+                Statement statement = connection.createStatement()) {
+            statement.execute("SHUTDOWN IMMEDIATELY");
+        }
+        put("after");
+        NodesOfCluster.await(() -> keys().contains("before"), () -> "the old key in " + keys());
     }
 
     @Test

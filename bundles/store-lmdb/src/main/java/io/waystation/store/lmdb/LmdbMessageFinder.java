@@ -100,19 +100,23 @@ final class LmdbMessageFinder implements MessageFinder {
     public long earliestStoreTimeMs() {
         long trimmed = sources.progress().trimmedPosition();
         Earliest known = earliest;
-        if (known != null && known.trimmedPosition == trimmed) {
-            return known.timeMs;
+        // A log with few or no messages would otherwise be read in full for every call.
+        long from = trimmed;
+        if (known != null && known.trimmedPosition <= trimmed && trimmed <= known.position) {
+            if (known.timeMs >= 0) {
+                return known.timeMs;
+            }
+            from = known.position;
         }
         try (LogReader reader = new LogReader(sources)) {
-            BatchRecord record = reader.recordFrom(trimmed);
+            BatchRecord record = reader.recordFrom(from);
             while (record != null && !record.contains(EntryKind.MESSAGE)) {
-                record = reader.recordFrom(record.endPosition());
+                from = record.endPosition();
+                record = reader.recordFrom(from);
             }
-            if (record == null) {
-                return -1;
-            }
-            earliest = new Earliest(trimmed, record.storeTimeMs());
-            return record.storeTimeMs();
+            long timeMs = record == null ? -1 : record.storeTimeMs();
+            earliest = new Earliest(trimmed, from, timeMs);
+            return timeMs;
         }
     }
 
@@ -157,5 +161,6 @@ final class LmdbMessageFinder implements MessageFinder {
         return position;
     }
 
-    private record Earliest(long trimmedPosition, long timeMs) {}
+    /** No message lies between the two positions; the time is -1 if none followed them either. */
+    private record Earliest(long trimmedPosition, long position, long timeMs) {}
 }

@@ -63,7 +63,7 @@ final class FullDiskTest {
     /** Twice the time after which LMDB is given what there is. */
     private static final Duration LMDB_TRIES = Duration.ofSeconds(2);
 
-    private static final List<String> SMALL =
+    static final List<String> SMALL =
             List.of(
                     "store.journal.fileBytes=1048576",
                     "store.journal.firstFileBytes=1048576",
@@ -93,7 +93,7 @@ final class FullDiskTest {
 
     @Test
     void goesOnByItselfWhenAnOperatorMakesRoom() {
-        try (MessageServer server = start(100)) {
+        try (MessageServer server = start()) {
             KillDrill drill = new KillDrill(server, 1, () -> {}, (int) PATIENCE.toMillis());
             Report report =
                     drill.during(
@@ -121,7 +121,7 @@ final class FullDiskTest {
     @Test
     @Tag("full")
     void losesNothingWhenOthersFillTheDiskAndTheNodeIsKilled() {
-        try (MessageServer server = start(100)) {
+        try (MessageServer server = start()) {
             KillDrill drill = new KillDrill(server, 2, () -> makeRoomOnceStarted(server));
             Report report =
                     drill.during(
@@ -167,7 +167,7 @@ final class FullDiskTest {
     @Test
     @Tag("full")
     void goesOnByItselfWhenRetentionMakesRoom() {
-        try (MessageServer server = start(60);
+        try (MessageServer server = start("broker.retention.diskPercent=60");
                 RocketClient client = ClientVersion.V5_5_0.connect(server.nameServer())) {
             Producer producer =
                     client.producer(
@@ -207,9 +207,9 @@ final class FullDiskTest {
                 .allMatch(queue -> now.getOrDefault(queue.getKey(), 0L) > queue.getValue());
     }
 
-    private MessageServer start(int diskPercent) {
+    private MessageServer start(String... more) {
         List<String> settings = new ArrayList<>(SMALL);
-        settings.add("broker.retention.diskPercent=" + diskPercent);
+        settings.addAll(List.of(more));
         MessageServer server =
                 ServerKind.chosen()
                         .create(

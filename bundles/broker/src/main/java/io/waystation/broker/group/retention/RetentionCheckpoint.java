@@ -1,9 +1,13 @@
 package io.waystation.broker.group.retention;
 
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.log.LogMeta;
 import io.waystation.spi.store.StateChanges;
 import io.waystation.spi.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 
@@ -21,10 +25,47 @@ public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, lon
     public static final int LENGTH = 4 * Long.BYTES;
 
     private static final byte[] KEY = {'K'};
+    private static final String LOCAL_NAME = "retention";
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionCheckpoint.class);
 
     /** Returns the last applied checkpoint, or null if there is none. */
     public static @Nullable RetentionCheckpoint read(StateTable state) {
-        byte[] value = state.get(KEY);
+        return decode(state.get(KEY));
+    }
+
+    /**
+     * Returns what a master starts from when the log has no checkpoint.
+     *
+     * @param activeMs a time at which the group is known to have run
+     */
+    public static RetentionCheckpoint readLocal(LogMeta meta, long activeMs) {
+        RetentionCheckpoint local = decode(meta.get(LOCAL_NAME));
+        return local == null
+                ? new RetentionCheckpoint(activeMs, 0, 0, 0)
+                : new RetentionCheckpoint(
+                        Math.max(activeMs, local.wallMs),
+                        local.pauseLeftMs,
+                        local.gapMs,
+                        local.unreadDeleted);
+    }
+
+    /** Stores this beside the log, for feature level 1; returns false if the disk is full. */
+    public boolean saveLocally(LogMeta meta) {
+        ByteBuffer value = ByteBuffer.allocate(LENGTH);
+        encode(value);
+        try {
+            meta.put(LOCAL_NAME, value.array());
+            return true;
+        } catch (WaystationException e) {
+            if (e.category() != WaystationException.Category.RETRY) {
+                throw e;
+            }
+            LOG.warn("Failed to save the retention checkpoint: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    private static @Nullable RetentionCheckpoint decode(byte @Nullable [] value) {
         if (value == null) {
             return null;
         }

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 
 /**
  * The {@linkplain TrimHold holds} on one replica's log. They are kept in memory, so a feature
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 public final class TrimHolds {
     private final Map<String, TrimHold> holds = new ConcurrentSkipListMap<>();
+    private volatile Predicate<String> trackedTopics = topic -> false;
 
     /**
      * How far the log may be trimmed.
@@ -31,6 +33,19 @@ public final class TrimHolds {
     /** Removes a hold if it exists. */
     public void remove(String holder) {
         holds.remove(holder);
+    }
+
+    /**
+     * Names the topics that a feature consumes without consumer offsets, and protects with a hold.
+     * They do not count as never consumed. The predicate is called on the group's executor.
+     */
+    public void setTrackedTopics(Predicate<String> topics) {
+        trackedTopics = topics;
+    }
+
+    /** Returns whether a topic is one of the {@linkplain #setTrackedTopics tracked} ones. */
+    public boolean isTracked(String topic) {
+        return trackedTopics.test(topic);
     }
 
     /** Applies all holds to a trim. Call on the group's executor. */

@@ -49,12 +49,17 @@ public final class Bridges {
         this.log = engine.jmsLog();
         this.publish = publish;
         this.isInOtherGroup = isInOtherGroup;
+        engine.trimHolds().setTrackedTopics(this::isLinked);
         for (Subscription subscription : store.catalog().subscriptionsFrom(0)) {
             if (subscription.spec().isBridge()) {
                 bridges.put(
                         subscription.destination(), new Bridge(store, engine.view(), subscription));
             }
         }
+    }
+
+    private boolean isLinked(String topic) {
+        return bridges.values().stream().anyMatch(bridge -> bridge.topicName().equals(topic));
     }
 
     /** Returns the name of a destination's topic; empty if it has none. */
