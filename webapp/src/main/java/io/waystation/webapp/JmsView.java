@@ -2,8 +2,9 @@ package io.waystation.webapp;
 
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.grid.Grid;
-import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
+import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+import com.vaadin.flow.component.tabs.TabSheet;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.function.ValueProvider;
 import com.vaadin.flow.router.Route;
@@ -41,6 +42,8 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
     private final Grid<JmsSubscription> subscriptions = new Grid<>(subscriptionRows);
     private final Grid<JmsTransaction> transactions = new Grid<>(transactionRows);
 
+    private final TabSheet tabs = new TabSheet();
+
     record Snapshot(
             List<JmsDestination> destinations,
             List<JmsSubscription> subscriptions,
@@ -51,6 +54,8 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
         configureDestinations();
         configureSubscriptions();
         configureTransactions();
+        tabs.setSizeFull();
+        add(tabs);
     }
 
     @Override
@@ -136,14 +141,13 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
     }
 
     private void section(String key, Grid<?> grid, Button... buttons) {
-        HorizontalLayout bar = new HorizontalLayout();
-        bar.addClassName("bar");
-        bar.setAlignItems(Alignment.BASELINE);
-        bar.addAndExpand(new H3(getTranslation("jms." + key)));
-        bar.add(buttons);
+        HorizontalLayout bar = new HorizontalLayout(buttons);
+        bar.setWrap(true);
         grid.setId(key);
-        grid.setMinHeight("7rem");
-        add(bar, grid);
+        VerticalLayout content = new VerticalLayout(bar, grid);
+        content.setPadding(false);
+        content.setSizeFull();
+        tabs.add(getTranslation("jms." + key), content).setId(key + "-tab");
     }
 
     private void withDestination(Consumer<JmsDestination> work) {

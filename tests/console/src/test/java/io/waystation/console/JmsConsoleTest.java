@@ -165,11 +165,13 @@ final class JmsConsoleTest {
         assertEquals(
                 List.of("abandoned"), node.ask("jms", "subscriptions").findValuesAsText("name"));
         browser.go("/jms");
+        browser.click("#subscriptions-tab");
         browser.clickCell("#subscriptions", "abandoned");
         browser.click("#jms-unsubscribe");
         browser.click("#confirm");
         browser.seeTextGone("#subscriptions", "abandoned");
         browser.seeGone("#confirm");
+        browser.click("#transactions-tab");
         browser.clickCell("#transactions", "PREPARED");
         browser.click("#jms-commit");
         browser.click("#confirm");

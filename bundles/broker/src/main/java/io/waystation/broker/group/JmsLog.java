@@ -1,5 +1,6 @@
 package io.waystation.broker.group;
 
+import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.store.GroupStore;
@@ -63,12 +64,25 @@ public final class JmsLog {
         return disk.isFullFor(bytes);
     }
 
+    /** The same for copies that help to free the log, which may use half of the disk's reserve. */
+    public boolean isReserveFullFor(long bytes) {
+        return disk.isFullFor(DiskGuard.Write.DELIVERY, bytes);
+    }
+
     /** Returns a committed payload, or null if it is damaged. May read from the disk. */
     public byte @Nullable [] readPayload(long position) {
         List<byte[]> found = new ArrayList<>(1);
-        store.finder()
-                .entryAt(
-                        position, EntryKind.JMS_PAYLOAD, body -> found.add(GroupState.bytes(body)));
+        try {
+            store.finder()
+                    .entryAt(
+                            position,
+                            EntryKind.JMS_PAYLOAD,
+                            body -> found.add(GroupState.bytes(body)));
+        } catch (WaystationException e) {
+            if (e.category() != WaystationException.Category.ERROR) {
+                throw e;
+            }
+        }
         return found.isEmpty() ? null : found.getFirst();
     }
 

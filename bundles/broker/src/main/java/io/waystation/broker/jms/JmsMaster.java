@@ -79,9 +79,14 @@ final class JmsMaster {
         checkTimeouts();
     }
 
+    /** Returns whether a whole turn must wait for a commit, which then calls the wake-up. */
+    boolean isCongested() {
+        return rows.isCongested();
+    }
+
     /** Returns whether further requests must wait for a commit, which then calls the wake-up. */
     boolean isSaturated() {
-        return waitingReads >= WAITING_READS_MAX;
+        return waitingReads >= WAITING_READS_MAX || rows.isCongested();
     }
 
     /** Executes a request. Its response, even an error, waits for all that was decided before. */
@@ -127,6 +132,9 @@ final class JmsMaster {
             maintain();
         }
         clients.dispatcher().dispatch();
+        if (rows.isCongested()) {
+            rows.afterCommit(wakeUp);
+        }
         rows.flush();
     }
 

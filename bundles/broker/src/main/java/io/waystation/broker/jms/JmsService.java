@@ -155,6 +155,9 @@ public final class JmsService {
     }
 
     private void serve(JmsMaster current) {
+        if (current.isCongested()) {
+            return;
+        }
         WorkBudget budget = new WorkBudget();
         while (master == current
                 && !current.isSaturated()
@@ -209,7 +212,8 @@ public final class JmsService {
                 new JmsMaster(engine, environment, rows, isInOtherGroup, this::requestTurn);
         if (rows.isOpen()) {
             master = loaded;
-            serve(loaded);
+            loaded.finishTurn();
+            requestTurn();
         }
     }
 

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  */
 public enum JmsOperation {
     /**
-     * Opens or resumes a connection: {@code CONNECTION, ATTEMPT, [EPOCH, LAST_DELIVERY]}. Returns
-     * {@code EPOCH} and {@code NAME}, which identifies the XA resource manager.
+     * Opens or resumes a connection: {@code CONNECTION, ATTEMPT, [EPOCH, LAST_DELIVERY, SEQUENCE]}.
+     * The sequence is the highest that succeeded; a broker that has lost it starts a new epoch.
+     * Returns {@code EPOCH} and {@code NAME}, which identifies the XA resource manager.
      */
     CONNECT(21000, false),
 
@@ -46,9 +47,9 @@ public enum JmsOperation {
     SEND(21006, true),
 
     /**
-     * Appends a chunk, of at least 64 KiB unless it is the last, to an upload: {@code UPLOAD,
-     * BODY}. Without {@code BODY} it discards the upload, which the client should do when the
-     * message could not be sent.
+     * Appends a chunk, of at least 64 KiB unless it is the last, to an upload: {@code UPLOAD, BODY,
+     * [DESTINATION]}. Without {@code BODY} it discards the upload, which the client should do when
+     * the message could not be sent.
      */
     WRITE_CHUNK(21007, true),
 

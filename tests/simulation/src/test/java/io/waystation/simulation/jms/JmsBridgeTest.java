@@ -97,7 +97,7 @@ final class JmsBridgeTest {
     }
 
     @Test
-    void aCompressedMessageWaitsThroughRetentionUntilTheQueueHasRoom() {
+    void aCompressedMessageWaitsThroughRetentionAndArrivesOnAFullDisk() {
         client.configure(QUEUE, "bytesMax", 1L);
         ByteBuffer compressed = ByteBuffer.allocate(1 << 16);
         try (Deflater deflater = new Deflater()) {
@@ -108,6 +108,8 @@ final class JmsBridgeTest {
         sendByRocketMq(compressed.flip(), SysFlag.COMPRESSED);
         node.pass(100);
         node.trim();
+        node.disk = JmsNode.ALMOST_FULL;
+        node.pass(2_000);
         client.configure(QUEUE, "bytesMax", 0L);
         node.pass(2_000);
         JmsFields delivery = client.receive(client.open(QUEUE), 1).getFirst();

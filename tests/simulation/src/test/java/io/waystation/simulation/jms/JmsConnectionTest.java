@@ -65,12 +65,15 @@ import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 final class JmsConnectionTest {
@@ -227,6 +230,67 @@ final class JmsConnectionTest {
                 .get(ITEMS)
                 .forEach(each -> admin.manage(JmsCommand.DELETE_DESTINATION, each));
         node.assertEmpty();
+    }
+
+    @Test
+    void aBrokerThatLostAnsweredRequestsStartsANewEpoch() {
+        client.send(message(QUEUE, "a"));
+        client.receive(client.open(QUEUE), 1);
+        client.confirmedSequence = ++client.sequence;
+        client.lastDelivery += 1L << 40;
+        for (int i = 0; i < 2; i++) {
+            client.dropSocket();
+            client.call(HEARTBEAT, new JmsFields());
+            assertEquals(2, client.epoch);
+        }
+        assertEquals(List.of("a"), client.consume(client.open(QUEUE)));
+    }
+
+    @Test
+    void aSkippedSequenceIsNotReportedAsExecuted() {
+        client.sequence = 2;
+        client.send(message(QUEUE, "third"));
+        client.sequence = 0;
+        assertFails(JmsError.INTERNAL, () -> client.send(message(QUEUE, "first")));
+        assertFails(JmsError.INTERNAL, () -> client.send(message(QUEUE, "second")));
+        client.send(message(QUEUE, "third"));
+        assertEquals(1L, client.attribute(QUEUE, "depth"));
+    }
+
+    @Test
+    void limitsWhatAUserStoresWithoutPermission() {
+        Permissions none = new Permissions(Map.of());
+        ModelClient guest =
+                node.connect(new Caller(new ClientRights("guest", "secret", false, none, none)));
+        JmsAddress topic = new JmsAddress(JmsAddress.Kind.TEMPORARY_TOPIC, "t");
+        guest.call(CREATE_DESTINATION, fields(DESTINATION, topic));
+        long[] consumers = LongStream.range(0, 1_023).map(i -> guest.open(topic)).toArray();
+        JmsFields large = message(topic, "x".repeat(1 << 20)).with(UPLOAD, 1L);
+        guest.send(message(topic, "x".repeat(1 << 20)));
+        node.crash();
+        assertFails(JmsError.FULL, () -> guest.send(message(topic, "x".repeat(1 << 20))));
+        assertFails(JmsError.FULL, () -> guest.call(WRITE_CHUNK, large));
+        guest.call(CLOSE_CONSUMER, fields(CONSUMER, consumers[0]));
+        guest.call(WRITE_CHUNK, large);
+        assertFails(
+                JmsError.SECURITY, () -> guest.call(WRITE_CHUNK, large.with(DESTINATION, QUEUE)));
+    }
+
+    @Test
+    @Tag("full")
+    void fanOutWaitsForCommits() {
+        IntStream.range(0, 500).forEach(i -> client.open(TOPIC));
+        List<CompletableFuture<JmsFields>> sends =
+                IntStream.range(0, 400)
+                        .mapToObj(i -> client.start(SEND, messages(message(TOPIC, ""))))
+                        .toList();
+        while (!sends.getLast().isDone()) {
+            node.loop.runUntil(node.loop.nowNs() + 10_000);
+            long uncommitted =
+                    node.store.log().bounds().endPosition() - node.store.status().appliedPosition();
+            assertTrue(uncommitted < 4 << 20, uncommitted + " bytes are uncommitted");
+        }
+        assertEquals(200_000L, client.attribute(TOPIC, "depth"));
     }
 
     private JmsFields randomRequest() {

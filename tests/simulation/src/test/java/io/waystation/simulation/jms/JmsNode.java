@@ -30,6 +30,7 @@ import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.store.GroupStore;
 
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,11 +39,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A group with JMS under the simulator. Its disk outlives crashes and sometimes refuses writes. */
 final class JmsNode implements GroupEvents {
+    /** Inside the reserve, where sends are refused. */
+    static final DiskUsage ALMOST_FULL = new DiskUsage(1L << 40, 900L << 20);
+
     private static final Path DIRECTORY = Path.of("g");
     private static final GroupName GROUP = new GroupName("g");
     private static final NodeId NODE = new NodeId("n");
@@ -101,8 +106,12 @@ final class JmsNode implements GroupEvents {
 
     /** Lets retention delete all that it may. */
     void trim() {
+        trim(store.status().appliedPosition());
+    }
+
+    void trim(long position) {
         engine.trim(
-                store.status().appliedPosition(),
+                position,
                 new Completion() {
                     @Override
                     public void committed() {}
@@ -130,6 +139,18 @@ final class JmsNode implements GroupEvents {
                                 Table.DELETED)
                         .filter(this::hasRows)
                         .toList());
+    }
+
+    /** Returns an object that behaves like another, except for the result of one method. */
+    static <T> T replacing(Class<T> type, T real, String name, Supplier<Object> result) {
+        return type.cast(
+                Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        new Class<?>[] {type},
+                        (proxy, method, arguments) ->
+                                method.getName().equals(name)
+                                        ? result.get()
+                                        : method.invoke(real, arguments)));
     }
 
     boolean hasRows(Table table) {

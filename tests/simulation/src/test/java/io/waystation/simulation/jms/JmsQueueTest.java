@@ -41,10 +41,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.waystation.broker.group.DiskUsage;
 import io.waystation.broker.jms.store.Table;
+import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.MessageFinder;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
@@ -199,7 +201,7 @@ final class JmsQueueTest {
         client.call(SEND, messages(message(QUEUE, "staged")).with(TRANSACTION, 1L));
         node.crash();
         assertFails(JmsError.FULL, () -> client.send(message(QUEUE, "x"), message(QUEUE, "y")));
-        node.disk = new DiskUsage(1L << 40, 1L << 28);
+        node.disk = JmsNode.ALMOST_FULL;
         node.pass(2_000);
         assertFails(JmsError.FULL, () -> client.send(message(QUEUE, "z")));
         client.call(COMMIT, fields(TRANSACTION, 1L).with(COUNT, 1));
@@ -238,6 +240,49 @@ final class JmsQueueTest {
         assertFails(JmsError.UNSUPPORTED, () -> client.send(message(QUEUE, "a")));
         node.pass(1_000);
         assertFalse(node.hasRows(Table.FORMAT));
+    }
+
+    @Test
+    void relocatesASmallDenseBacklogOnAFullDisk() {
+        client.send(message(QUEUE, "x".repeat(100_000)));
+        long wanted = node.store.status().appliedPosition();
+        client.send(message(DLQ, "x".repeat(1 << 20)));
+        client.consume(client.open(DLQ));
+        node.disk = JmsNode.ALMOST_FULL;
+        for (int i = 0; i < 4; i++) {
+            node.pass(2_000);
+            node.trim(wanted);
+        }
+        assertEquals(wanted, node.store.status().trimmedPosition());
+        assertEquals(1, client.consume(client.open(QUEUE)).size());
+    }
+
+    @Test
+    void skipsADamagedMessageWithAnAlarmAndKeepsIt() {
+        client.send(message(QUEUE, "a"));
+        node.storeFault =
+                real ->
+                        JmsNode.replacing(
+                                GroupStore.class,
+                                real,
+                                "finder",
+                                () ->
+                                        JmsNode.replacing(
+                                                MessageFinder.class,
+                                                real.finder(),
+                                                "entryAt",
+                                                () -> {
+                                                    throw new WaystationException(
+                                                            WaystationException.Category.ERROR,
+                                                            "damaged");
+                                                }));
+        node.crash();
+        long consumer = client.open(QUEUE);
+        assertEquals(List.of(), client.consume(consumer));
+        assertEquals("JMS_MESSAGE_DAMAGED", node.engine.alarms().list().getFirst().kind());
+        node.storeFault = real -> real;
+        node.crash();
+        assertEquals(List.of("a"), client.consume(consumer));
     }
 
     private int bulk(JmsCommand command, JmsFields request) {

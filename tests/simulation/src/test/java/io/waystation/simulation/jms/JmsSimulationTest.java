@@ -37,7 +37,6 @@ import io.waystation.wire.jms.JmsProtocol;
 
 import org.junit.jupiter.api.Test;
 
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -111,14 +110,7 @@ final class JmsSimulationTest {
                         real.state().scan(prefix, from, visitor);
                     }
                 };
-        return (GroupStore)
-                Proxy.newProxyInstance(
-                        GroupStore.class.getClassLoader(),
-                        new Class<?>[] {GroupStore.class},
-                        (proxy, method, arguments) ->
-                                method.getName().equals("state")
-                                        ? forgetful
-                                        : method.invoke(real, arguments));
+        return JmsNode.replacing(GroupStore.class, real, "state", () -> forgetful);
     }
 
     private static final class Run {

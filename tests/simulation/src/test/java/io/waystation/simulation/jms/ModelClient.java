@@ -59,8 +59,9 @@ final class ModelClient {
     private final List<JmsFields> received = new ArrayList<>();
     private Socket socket;
     private long attempt;
-    private long sequence;
-    private long lastDelivery;
+    long sequence;
+    long confirmedSequence;
+    long lastDelivery;
     private long lastConsumer;
     private long awayUntilNs;
 
@@ -161,6 +162,7 @@ final class ModelClient {
                 fields(CONNECTION, id)
                         .with(ATTEMPT, ++attempt)
                         .with(EPOCH, epoch)
+                        .with(SEQUENCE, confirmedSequence)
                         .with(LAST_DELIVERY, lastDelivery);
         socket.transmit(new Pending(CONNECT, request, new CompletableFuture<>()));
     }
@@ -194,6 +196,7 @@ final class ModelClient {
         private void answered(Pending pending, JmsFields result) {
             unanswered.remove(pending);
             pending.response.complete(result);
+            confirmedSequence = Math.max(confirmedSequence, pending.request.get(SEQUENCE, 0L));
             if (pending.operation == CONNECT) {
                 epoch = result.get(EPOCH);
                 isConnected = true;

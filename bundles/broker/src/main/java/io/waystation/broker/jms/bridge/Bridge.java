@@ -88,7 +88,7 @@ final class Bridge {
         boolean hasProgressed = false;
         for (long queue : queues()) {
             for (StoredMessage message : read(queue, offsets.getOrDefault(queue, 0L), SLICE)) {
-                if (budget.isSpent()) {
+                if (budget.isSpent() || store.rows().isCongested()) {
                     return true;
                 }
                 if (!MessageMapping.isExported(message)) {

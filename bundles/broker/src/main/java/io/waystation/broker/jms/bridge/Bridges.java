@@ -127,12 +127,12 @@ public final class Bridges {
                         .ofMaster()
                         .raise(new ReplicaAlarm(ALARM, topic, 0, misplaced(topic)), ALARM_MS);
             }
-            if (!log.isDiskFullFor(0)) {
+            if (!log.isReserveFullFor(0)) {
                 hasProgressed |= bridge.exportSlice(budget);
                 hasProgressed |= bridge.importSlice(publish, budget);
             }
         }
-        return hasProgressed;
+        return !log.isReserveFullFor(budget.spent()) && hasProgressed;
     }
 
     /** Returns the log position of the oldest message that waits to be imported. */

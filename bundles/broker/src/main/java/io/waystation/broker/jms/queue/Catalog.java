@@ -32,6 +32,7 @@ public final class Catalog {
     private final NavigableMap<Long, Subscription> subscriptions = new TreeMap<>();
     private final Map<SubscriptionSpec.Key, Subscription> byKey = new HashMap<>();
     private final Map<Long, Set<Destination>> byOwner = new HashMap<>();
+    private final Map<String, UserQuota> quotas = new HashMap<>();
     private long selectorChars;
 
     /** Deleted subscriptions that may still have messages. */
@@ -115,6 +116,10 @@ public final class Catalog {
         }
     }
 
+    public UserQuota quotaOf(String user) {
+        return quotas.computeIfAbsent(user, UserQuota::new);
+    }
+
     /** Returns a copy of a connection's temporary destinations. */
     public List<Destination> ownedBy(long connection) {
         return List.copyOf(byOwner.getOrDefault(connection, Set.of()));
@@ -164,6 +169,7 @@ public final class Catalog {
             deleted.add(id);
         }
         subscriptions.remove(id);
+        subscription.destination().quota().add(-subscription.usedBytes());
         byKey.remove(subscription.spec().key());
         subscription.destination().subscriptions.remove(subscription);
         selectorChars -= subscription.spec().selector().text().length();

@@ -19,6 +19,7 @@ public final class Destination {
     private final long owner;
     final List<Subscription> subscriptions = new ArrayList<>(1);
     DestinationSettings settings;
+    private UserQuota quota = new UserQuota("");
 
     Destination(long id, JmsAddress address, long owner, DestinationSettings settings) {
         this.id = id;
@@ -49,6 +50,19 @@ public final class Destination {
     /** Returns the number of the connection that owns this temporary destination. */
     public long owner() {
         return owner;
+    }
+
+    /** Returns the quota that its messages count against; unlimited unless it is temporary. */
+    public UserQuota quota() {
+        return quota;
+    }
+
+    /** Counts this temporary destination against its user's quota. Idempotent. */
+    public void chargeTo(UserQuota userQuota) {
+        if (quota != userQuota) {
+            quota = userQuota;
+            subscriptions.forEach(subscription -> quota.add(subscription.usedBytes()));
+        }
     }
 
     public DestinationSettings settings() {

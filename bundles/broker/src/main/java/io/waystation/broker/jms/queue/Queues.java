@@ -36,7 +36,7 @@ public final class Queues {
     /** Adds a message behind all others of its priority, now or at a due time. */
     public void enqueue(Subscription subscription, QueuedMessage message, long dueMs) {
         subscription.counters.depth++;
-        subscription.counters.bytes += message.bytes();
+        subscription.addBytes(message.bytes());
         subscription.counters.enqueued++;
         QueuedMessage arrived = message.arrivedAs(rows.nextId());
         if (dueMs > clock.wallMs()) {
@@ -154,7 +154,7 @@ public final class Queues {
 
     private void uncount(Subscription subscription, QueuedMessage message) {
         subscription.counters.depth--;
-        subscription.counters.bytes -= message.bytes();
+        subscription.addBytes(-message.bytes());
         saveCounters(subscription);
     }
 

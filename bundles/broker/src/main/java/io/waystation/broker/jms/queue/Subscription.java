@@ -63,13 +63,23 @@ public final class Subscription {
     public void reserve(long messages, long bytes) {
         reservedMessages += messages;
         reservedBytes += bytes;
+        destination.quota().add(bytes);
+    }
+
+    void addBytes(long bytes) {
+        counters.bytes += bytes;
+        destination.quota().add(bytes);
+    }
+
+    long usedBytes() {
+        return counters.bytes + reservedBytes;
     }
 
     /** Returns whether the quota allows further messages. */
     public boolean hasRoomFor(long messages, long bytes) {
         DestinationSettings settings = destination.settings;
         return isWithin(counters.depth + reservedMessages + messages, settings.messagesMax())
-                && isWithin(counters.bytes + reservedBytes + bytes, settings.bytesMax());
+                && isWithin(usedBytes() + bytes, settings.bytesMax());
     }
 
     private static boolean isWithin(long value, long limit) {

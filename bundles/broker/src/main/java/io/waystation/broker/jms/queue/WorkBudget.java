@@ -12,6 +12,11 @@ public final class WorkBudget {
         remaining -= BYTES_PER_MESSAGE + (long) bytes;
     }
 
+    /** Returns the approximate bytes processed so far. */
+    public long spent() {
+        return BYTES - remaining;
+    }
+
     public boolean isSpent() {
         return remaining <= 0;
     }

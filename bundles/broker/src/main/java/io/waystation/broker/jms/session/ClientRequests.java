@@ -4,6 +4,7 @@ import io.waystation.broker.jms.queue.Browser;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.queue.UserQuota;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.spi.access.Permission;
@@ -128,9 +129,7 @@ public final class ClientRequests {
             case DELETE_DESTINATION ->
                     deleteTemporary(connection, fields.get(JmsField.DESTINATION));
             case SEND -> transactions.send(connection, caller, fields);
-            case WRITE_CHUNK ->
-                    uploads.write(
-                            connection, fields.get(JmsField.UPLOAD), fields.find(JmsField.BODY));
+            case WRITE_CHUNK -> uploads.write(connection, caller, fields);
             case OPEN_CONSUMER -> consumers.open(connection, caller, fields);
             case CLOSE_CONSUMER -> {
                 consumers.recall(connection, fields);
@@ -170,7 +169,9 @@ public final class ClientRequests {
 
     private void create(ClientConnection connection, Caller caller, JmsAddress address) {
         if (address.isTemporary()) {
-            Consumers.requireAccess(connection, store.catalog().ensure(address, connection.number));
+            Destination destination = store.catalog().ensure(address, connection.number);
+            Consumers.requireAccess(connection, destination);
+            destination.chargeTo(store.catalog().quotaOf(connection.user));
         } else if (store.catalog().find(address) == null) {
             caller.require(Permission.PUB, address);
             store.catalog().use(address);
@@ -236,6 +237,10 @@ public final class ClientRequests {
                 row -> {
                     ClientConnection connection = connections.load(row);
                     byNumber.put(connection.number, connection);
+                    UserQuota quota = store.catalog().quotaOf(connection.user);
+                    store.catalog()
+                            .ownedBy(connection.number)
+                            .forEach(temporary -> temporary.chargeTo(quota));
                 });
         rows.forEach(
                 Table.CONSUMER.key(), row -> consumers.load(owner(byNumber, row.keyPart(0)), row));

@@ -79,6 +79,7 @@ final class Connections {
         if (attempt < connection.attempt) {
             throw JmsError.RECONNECT.exception("The connection has moved to a newer socket");
         }
+        restartIfBehind(connection, request);
         if (connection.lostAtMs != 0) {
             rows.delete(Table.LOST_CONNECTION.key(connection.id));
             rows.delete(Table.LOST_BY_TIME.key(connection.lostAtMs, connection.number));
@@ -144,6 +145,22 @@ final class Connections {
 
     void closeLinks() {
         byId.values().forEach(this::closeLink);
+    }
+
+    /**
+     * Starts a new epoch if an unclean election, restore or site failover lost answered requests.
+     */
+    private void restartIfBehind(ClientConnection connection, JmsFields request) {
+        rows.skipIdsTo(request.get(JmsField.LAST_DELIVERY, 0L));
+        long confirmed = request.get(JmsField.SEQUENCE, 0L);
+        long epoch = request.get(JmsField.EPOCH, 0L);
+        if (confirmed > connection.lastSequence || epoch > connection.epoch) {
+            if (connection.lostAtMs == 0) {
+                lose(connection);
+            }
+            connection.epoch = Math.max(connection.epoch, epoch + 1);
+            outcomes.skipTo(connection, confirmed);
+        }
     }
 
     private ClientConnection findOrCreate(Caller caller, JmsFields request) {

@@ -180,6 +180,7 @@ final class Publisher {
         for (Plan plan : plans) {
             for (Subscription target : plan.targets) {
                 Demand demand = demands.merge(target, new Demand(1, plan.bytes), Demand::plus);
+                target.destination().quota().requireRoom(demand.bytes);
                 if (!target.hasRoomFor(demand.messages, demand.bytes)) {
                     throw JmsError.FULL.exception(
                             "The %s is full (%d messages, %d bytes); consume messages or raise its quota"

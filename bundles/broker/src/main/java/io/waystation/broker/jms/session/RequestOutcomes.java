@@ -14,6 +14,7 @@ import io.waystation.wire.jms.JmsProtocol;
  */
 final class RequestOutcomes {
     private static final int PRUNE_INTERVAL = 1024;
+    private static final int SKIPPED = 0;
 
     private final Rows rows;
 
@@ -33,12 +34,10 @@ final class RequestOutcomes {
                     "Sequence " + sequence + " is outside the window; its outcome is unknown");
         }
         if (sequence <= connection.lastSequence) {
-            Row failure = rows.get(Table.FAILURE.key(connection.number, sequence));
-            if (failure != null) {
-                throw new WireException(failure.integer(), failure.text());
-            }
+            repeatFailure(connection.number, sequence);
             return;
         }
+        skipTo(connection, sequence - 1);
         try {
             request.run();
         } catch (WireException e) {
@@ -51,9 +50,36 @@ final class RequestOutcomes {
         advance(connection, sequence);
     }
 
+    /** Records that the requests up to a sequence were lost or rejected before they got here. */
+    void skipTo(ClientConnection connection, long sequence) {
+        if (sequence > connection.lastSequence) {
+            rows.insert(
+                    Table.FAILURE.key(connection.number, sequence),
+                    new RowWriter().number(SKIPPED).number(connection.lastSequence + 1));
+            advance(connection, sequence);
+        }
+    }
+
     void forget(long connection) {
         rows.delete(Table.SEQUENCE.key(connection));
         deleteFailures(connection, Long.MAX_VALUE);
+    }
+
+    private void repeatFailure(long connection, long sequence) {
+        for (Row row :
+                rows.scan(
+                        Table.FAILURE.key(connection),
+                        Table.FAILURE.key(connection, sequence),
+                        1)) {
+            int code = row.integer();
+            if (code == SKIPPED && row.number() <= sequence) {
+                throw JmsError.INTERNAL.exception(
+                        "The request was rejected when it was first sent, and had no effect");
+            }
+            if (code != SKIPPED && row.keyPart(1) == sequence) {
+                throw new WireException(code, row.text());
+            }
+        }
     }
 
     private void advance(ClientConnection connection, long sequence) {

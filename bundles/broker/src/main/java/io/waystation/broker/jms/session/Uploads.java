@@ -1,16 +1,20 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.jms.queue.Catalog;
 import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.queue.UserQuota;
 import io.waystation.broker.jms.store.Payloads;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
+import io.waystation.spi.access.Permission;
+import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsProtocol;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +26,7 @@ final class Uploads {
 
     private final Rows rows;
     private final Payloads payloads;
+    private final Catalog catalog;
 
     /** The chunks of one body. */
     static final class Upload {
@@ -32,15 +37,20 @@ final class Uploads {
     Uploads(QueueStore store) {
         this.rows = store.rows();
         this.payloads = store.payloads();
+        this.catalog = store.catalog();
     }
 
     void load(ClientConnection connection, Row row) {
         Upload upload = connection.uploads.computeIfAbsent(row.keyPart(1), number -> new Upload());
         upload.chunks.add(row.number());
-        upload.bytes += row.integer();
+        int bytes = row.integer();
+        upload.bytes += bytes;
+        catalog.quotaOf(connection.user).add(bytes);
     }
 
-    void write(ClientConnection connection, long number, byte @Nullable [] chunk) {
+    void write(ClientConnection connection, Caller caller, JmsFields request) {
+        long number = request.get(JmsField.UPLOAD);
+        byte[] chunk = request.find(JmsField.BODY);
         if (chunk == null) {
             discard(connection, number);
             return;
@@ -59,7 +69,15 @@ final class Uploads {
             throw JmsError.LIMIT_EXCEEDED.exception(
                     "The message body exceeds " + JmsProtocol.BODY_BYTES_MAX + " bytes");
         }
+        UserQuota quota = catalog.quotaOf(connection.user);
+        JmsAddress address = request.find(JmsField.DESTINATION);
+        if (address == null || address.isTemporary()) {
+            quota.requireRoom(chunk.length);
+        } else {
+            caller.require(Permission.PUB, address);
+        }
         payloads.requireRoom(chunk.length);
+        quota.add(chunk.length);
         long payload = payloads.add(chunk, 1, List.of());
         rows.insert(
                 Table.UPLOAD.key(connection.number, number, upload.chunks.size()),
@@ -78,6 +96,7 @@ final class Uploads {
         for (int index = 0; index < upload.chunks.size(); index++) {
             rows.delete(Table.UPLOAD.key(connection.number, number, index));
         }
+        catalog.quotaOf(connection.user).add(-upload.bytes);
         return upload.chunks;
     }
 

@@ -150,9 +150,9 @@ public final class Payloads {
         }
         long start = slice.getFirst().position;
         boolean isSliceSparse = bytes * RELOCATION_GAIN <= sliceEnd - start;
-        boolean isLogSparse = liveBytes * RELOCATION_GAIN <= position - start;
-        // On a full disk, copy only what allows a trim right away.
-        boolean isWorthwhile = isSliceSparse || (isLogSparse && !log.isDiskFullFor(bytes));
+        boolean isLogSparse = liveBytes * RELOCATION_GAIN <= log.appliedPosition() - start;
+        // Once the reserve is used up, copy only what allows a trim right away.
+        boolean isWorthwhile = isSliceSparse || (isLogSparse && !log.isReserveFullFor(bytes));
         return isWorthwhile && relocate(slice);
     }
 

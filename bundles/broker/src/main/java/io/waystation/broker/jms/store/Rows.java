@@ -25,8 +25,10 @@ import java.util.function.Consumer;
 public final class Rows {
     private static final int CHECKPOINT_BYTES = 256 << 10;
     private static final int PAGE_ROWS = 4096;
+    private static final int UNCOMMITTED_ROWS_MAX = 50_000;
     private static final int ID_BLOCK = 1024;
     private static final int IDS_PER_MS = 4096;
+    private static final long ID_SKIP_MAX = 1L << 44;
 
     private final JmsLog log;
     private final Consumer<Refusal> onFailure;
@@ -34,6 +36,7 @@ public final class Rows {
     private final NavigableMap<byte[], Change> uncommitted = new TreeMap<>(Arrays::compareUnsigned);
     private final List<Runnable> commitActions = new ArrayList<>();
     private int unflushedBytes;
+    private final long plausibleIdMax;
     private long lastId;
     private long idLimit;
     private boolean isOpen = true;
@@ -65,6 +68,7 @@ public final class Rows {
                 Math.max(
                         log.appliedPosition() + nowMs * IDS_PER_MS,
                         limit == null ? 0 : limit.number());
+        plausibleIdMax = lastId + ID_SKIP_MAX;
     }
 
     /** Returns an id above all that any master has used. */
@@ -74,6 +78,13 @@ public final class Rows {
             put(Table.ID_LIMIT.key(), new RowWriter().number(idLimit));
         }
         return ++lastId;
+    }
+
+    /** Keeps future ids above one that a client holds, unless no master could have issued it. */
+    public void skipIdsTo(long id) {
+        if (id > lastId && id <= plausibleIdMax) {
+            lastId = id;
+        }
     }
 
     public @Nullable Row get(byte[] key) {
@@ -171,6 +182,11 @@ public final class Rows {
         } else {
             log.appendChanges(toStateChanges(changes), export, this::isOpen, completion);
         }
+    }
+
+    /** Returns whether so many changes are in memory that new work must wait for a commit. */
+    public boolean isCongested() {
+        return uncommitted.size() + unflushed.size() >= UNCOMMITTED_ROWS_MAX;
     }
 
     public boolean isOpen() {

@@ -33,7 +33,10 @@ public enum Table {
     LOST_BY_TIME('o'),
     /** Connection: its highest executed sequence. */
     SEQUENCE('u'),
-    /** Connection, sequence: code and text of the error that the request ended with. */
+    /**
+     * Connection, sequence: code and text of the error that the request ended with; or 0 and the
+     * first of the sequences up to this one that never arrived.
+     */
     FAILURE('e'),
     /** Connection, consumer number: subscription, selector. */
     CONSUMER('k'),
