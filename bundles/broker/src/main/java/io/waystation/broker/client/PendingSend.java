@@ -68,6 +68,11 @@ final class PendingSend extends SendCommand {
     @Override
     public void refused(Refusal refusal) {
         release();
+        respondRefused(refusal);
+    }
+
+    /** Responds with a refusal without releasing the request. */
+    void respondRefused(Refusal refusal) {
         origin.channel.respond(
                 SendResponseHeader.writeRefused(Refusals.response(origin.request, refusal)));
     }

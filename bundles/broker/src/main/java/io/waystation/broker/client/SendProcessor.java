@@ -68,7 +68,8 @@ final class SendProcessor {
             PendingSend pending = accept(channel, request, header);
             // A fenced site's log holds messages that the failover has discarded.
             if (context.engine().site().fence().readObstacle() == null
-                    && resends.respondIfDuplicate(channel, request, header, pending)) {
+                    && resends.respondIfDuplicate(
+                            channel, request, header, pending::respondRefused)) {
                 return;
             }
             pending.retain();

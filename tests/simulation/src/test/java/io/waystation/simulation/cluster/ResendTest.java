@@ -64,6 +64,10 @@ class ResendTest {
 
                 assertEquals(0, RawClient.offset(client.send(TOPIC, "a", properties())));
                 assertEquals(1, sendBatch(client, 0, "b", "c"));
+                assertEquals(
+                        0,
+                        RawClient.offset(client.send(TOPIC, "a", properties("POP_CK", "0 1"))),
+                        "a POP receipt is not stored");
 
                 client.send(TOPIC, "a", properties("DELAY", "1"));
                 brokers.await(

@@ -1,9 +1,9 @@
 package io.waystation.broker.client.resend;
 
-import io.waystation.broker.group.Completion;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupView;
 import io.waystation.broker.group.KeyHash;
+import io.waystation.broker.group.Refusal;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.BatchRecord;
@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Gives a send that is repeated after an election its first result: the previous master may have
@@ -66,15 +67,15 @@ public final class SendDeduplicator {
     /**
      * Responds to a validated send if it is a duplicate. May read the disk.
      *
-     * @param send refused instead if the group would refuse a new write now, for example below
-     *     {@code minInSync}; it holds a reference to the request
+     * @param refused called instead if the group would refuse a new write now, for example below
+     *     {@code minInSync}
      * @return false if the send is new and has to be stored
      */
     public boolean respondIfDuplicate(
             RemotingChannel channel,
             RemotingCommand request,
             SendRequestHeader header,
-            Completion send) {
+            Consumer<Refusal> refused) {
         RemotingCommand response = firstResponse(request, header);
         if (response == null) {
             return false;
@@ -86,7 +87,10 @@ public final class SendDeduplicator {
                             request.release();
                             channel.respond(response);
                         },
-                        send::refused);
+                        refusal -> {
+                            refused.accept(refusal);
+                            request.release();
+                        });
         return true;
     }
 

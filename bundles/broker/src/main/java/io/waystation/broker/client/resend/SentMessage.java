@@ -54,7 +54,7 @@ record SentMessage(
         return properties.get(PropertyName.UNIQ_KEY);
     }
 
-    /** Compares with a stored message, ignoring what the broker adds. */
+    /** Compares with a stored message, ignoring what the broker adds or removes. */
     boolean isIdenticalTo(StoredMessage stored) {
         if (flag != stored.flag()
                 || (systemFlag & ~HOST_FLAGS) != (stored.sysFlag() & ~HOST_FLAGS)
@@ -65,6 +65,9 @@ record SentMessage(
         Map<String, String> storedProperties = MessageProperties.toMap(stored.propertiesBytes());
         if (!properties.containsKey(PropertyName.CLUSTER)) {
             storedProperties.remove(PropertyName.CLUSTER);
+        }
+        if (properties.containsKey(PropertyName.POP_CK)) {
+            storedProperties.putIfAbsent(PropertyName.POP_CK, properties.get(PropertyName.POP_CK));
         }
         return properties.equals(storedProperties);
     }
