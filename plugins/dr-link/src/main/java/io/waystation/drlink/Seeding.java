@@ -106,7 +106,7 @@ final class Seeding {
                 reset();
             }
         } catch (WaystationException e) {
-            if (e.category() != Category.RETRY || hasSourceBeenReplaced(current)) {
+            if (e.category() != Category.RETRY || hasSourceBeenReplaced(current, replicas)) {
                 reset();
             }
             throw e;
@@ -114,8 +114,11 @@ final class Seeding {
     }
 
     /** A download survives a cut link, but not the loss of the node that has the snapshot. */
-    private boolean hasSourceBeenReplaced(SnapshotDownload current) {
-        return context.peer().filter(peer -> !peer.remote().equals(current.source())).isPresent();
+    private boolean hasSourceBeenReplaced(SnapshotDownload current, List<Sighting> replicas) {
+        return holder(replicas)
+                .or(context::peer)
+                .filter(peer -> !peer.remote().equals(current.source()))
+                .isPresent();
     }
 
     private void reset() {

@@ -53,7 +53,7 @@ public record QuarantinedTail(
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
     private static final Set<Integer> MESSAGES =
-            Set.of(EntryKind.MESSAGE, EntryKind.TIMER, EntryKind.HALF);
+            Set.of(EntryKind.MESSAGE, EntryKind.TIMER, EntryKind.HALF, EntryKind.JMS_PAYLOAD);
 
     /** Of all that one replica keeps. */
     public String name() {

@@ -1,7 +1,6 @@
 package io.waystation.broker.site;
 
 import io.waystation.broker.replica.QuarantineFolder;
-import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.spi.Check;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -66,10 +65,9 @@ final class HostedSeed implements MirrorSeed {
                 access.withStore(
                         replica -> {
                             requireReplaceable(replica);
-                            if (QuarantinedTail.messages(replica.divergentTail()) > 0) {
-                                quarantine.keep(
-                                        replica.engine().status().term(), replica.divergentTail());
-                            }
+
+                            quarantine.keep(
+                                    replica.engine().status().term(), replica.divergentTail());
                             return ReplicaEra.of(replica.store().log().meta()).isFirst();
                         });
         Check.input(

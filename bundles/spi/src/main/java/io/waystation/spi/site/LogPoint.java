@@ -23,7 +23,10 @@ public record LogPoint(long position, int crc, long messages, long bytes) {
         BatchRecord.Entries entries = record.entries();
         while (entries.next()) {
             int kind = entries.kind();
-            if (kind == EntryKind.MESSAGE || kind == EntryKind.TIMER || kind == EntryKind.HALF) {
+            if (kind == EntryKind.MESSAGE
+                    || kind == EntryKind.TIMER
+                    || kind == EntryKind.HALF
+                    || kind == EntryKind.JMS_PAYLOAD) {
                 count++;
             }
         }

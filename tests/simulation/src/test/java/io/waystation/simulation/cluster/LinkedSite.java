@@ -49,6 +49,7 @@ final class LinkedSite implements AutoCloseable {
     final LocalNameServer nameServer = new LocalNameServer();
     final OneVoter controller;
     SiteSetup setup;
+    GroupSetup.Retention retention = GroupSetup.Retention.FOREVER;
     ClusterFeatures features = ClusterFeatures.latest();
 
     private final TwoSites sites;
@@ -143,7 +144,7 @@ final class LinkedSite implements AutoCloseable {
                         64 << 20,
                         true),
                 new GroupSetup.Topics(true, 1),
-                GroupSetup.Retention.FOREVER,
+                retention,
                 new GroupSetup.Pending(
                         List.of(1_000L),
                         3_600_000,
@@ -240,6 +241,12 @@ final class LinkedSite implements AutoCloseable {
     Map<Long, String> read() throws Exception {
         try (RawClient client = new RawClient(status().address())) {
             return client.read(TwoSites.TOPIC, 0);
+        }
+    }
+
+    long minOffset() throws Exception {
+        try (RawClient client = new RawClient(status().address())) {
+            return client.minOffset(TwoSites.TOPIC);
         }
     }
 

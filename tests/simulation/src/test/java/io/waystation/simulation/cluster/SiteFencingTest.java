@@ -212,6 +212,10 @@ class SiteFencingTest {
         sites.cut("a", "w");
         sites.b.send("promoted", 1);
         assertSendRefused(sites.a, "no lease");
+        assertTrue(
+                assertThrows(AssertionError.class, sites.a::read)
+                        .getMessage()
+                        .contains("SERVICE_NOT_AVAILABLE"));
         sites.heal();
         sites.awaitMirrored();
         assertEquals(4, sites.a.quarantined(sites.a.master()));

@@ -4,10 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.LogSource;
 import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteGroup;
 import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.Tag;
@@ -17,9 +22,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -138,6 +145,40 @@ class SiteProceduresTest {
             sites.awaitMirrored();
             sites.a.link().switchover(GROUP, "b");
             assertEquals(expected, sites.b.read());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void retentionWaitsForTheMirrorAndAMirrorBehindRetentionIsSeeded() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
+            sites.a.retention = new GroupSetup.Retention(0, 1 << 20, 100);
+            sites.start();
+            byte[] noise = new byte[300_000];
+            new Random(1).nextBytes(noise);
+            String body = Base64.getEncoder().encodeToString(noise);
+            sites.a.send("mirrored", 3);
+            sites.awaitMirrored();
+            sites.b.stop();
+            sites.a.send(body, 30);
+            sites.await("a trim", () -> sites.a.minOffset() > 0);
+            assertTrue(sites.a.minOffset() <= 3, "what the mirror lacks is kept");
+
+            SiteSetup linked = sites.a.setup;
+            sites.a.stop();
+            sites.a.setup = new SiteSetup("a", "a", false, 0, false);
+            sites.a.startBrokers();
+            SiteGroup primary = sites.a.replica(sites.a.master());
+            sites.await(
+                    "deleted segments",
+                    () ->
+                            primary.source().read(LogPoint.START, 1, 0).match()
+                                    == LogSource.Match.UNAVAILABLE);
+            sites.a.stop();
+            sites.a.setup = linked;
+            sites.start();
+            sites.a.link().switchover(GROUP, "b");
+            assertEquals(Set.of(33L), sites.b.send("next", 1).keySet());
         }
     }
 }

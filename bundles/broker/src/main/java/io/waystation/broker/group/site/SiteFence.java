@@ -8,6 +8,7 @@ import io.waystation.spi.site.SiteRole;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * The rules that say whether this site may serve a group, from the log, the settings and what the
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 public final class SiteFence {
     private final SiteState state;
     private final NodeClock clock;
+    private final BooleanSupplier isMaster;
     private volatile SiteSetup setup = SiteSetup.NONE;
     private volatile Peer peer = new Peer(0, "");
     private volatile SiteAuthority.Permit permit = new SiteAuthority.Permit(-1, 0, 0);
@@ -24,7 +26,8 @@ public final class SiteFence {
 
     private record Peer(int epoch, String primaryAddress) {}
 
-    SiteFence(SiteState state, NodeClock clock) {
+    SiteFence(SiteState state, NodeClock clock, BooleanSupplier isMaster) {
+        this.isMaster = isMaster;
         this.state = state;
         this.clock = clock;
     }
@@ -80,8 +83,12 @@ public final class SiteFence {
         return !isOwner() && known.epoch >= state.epoch().number() ? known.primaryAddress : "";
     }
 
-    /** Returns why clients may not read at this site, or null if they may. */
+    /** Returns why clients may not read here, or null if they may. Only a master holds a lease. */
     public @Nullable String readObstacle() {
+        return isMaster.getAsBoolean() ? writeObstacle() : roleObstacle();
+    }
+
+    private @Nullable String roleObstacle() {
         return switch (role()) {
             case PRIMARY, UNLINKED ->
                     isWaitingForPeer && !hasWaitedEnough()
@@ -99,7 +106,7 @@ public final class SiteFence {
 
     /** Returns why the master of this site may not write, or null if it may. */
     public @Nullable String writeObstacle() {
-        String obstacle = readObstacle();
+        String obstacle = roleObstacle();
         if (obstacle != null || !setup.requiresLease() || !state.epoch().isLinked()) {
             return obstacle;
         }

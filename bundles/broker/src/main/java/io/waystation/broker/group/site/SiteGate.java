@@ -48,7 +48,7 @@ public final class SiteGate {
             LocalWriters writers) {
         this.state = state;
         this.clock = environment.clock();
-        this.fence = new SiteFence(state, clock);
+        this.fence = new SiteFence(state, clock, this::isMaster);
         this.executor = executor;
         this.writers = writers;
         this.authority = new SiteCommands(this, environment, executor, writers);
