@@ -19,6 +19,7 @@ import io.waystation.management.Topic;
 import io.waystation.webapp.api.JmsApi;
 import io.waystation.webapp.api.JsonBody;
 import io.waystation.webapp.api.NodeSetupApi;
+import io.waystation.webapp.api.SitesApi;
 
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -183,6 +184,8 @@ final class ApiServlet extends HttpServlet {
             case "GET backups/{name}" ->
                     operator(request).backups().previewRestore(parameter(request, "folder"));
             case "POST backups/{name}" -> backups(operator(request), name, body(request));
+            case "GET dr" -> operator(request).sites().status();
+            case "POST dr/{name}" -> SitesApi.post(operator(request).sites(), name, body(request));
             case "GET quarantine" -> operator(request).quarantines().list();
             case "GET quarantine/{name}/messages" ->
                     operator(request)

@@ -52,6 +52,7 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
                 new SideNavItem(getTranslation("brokerGroups.title"), BrokerGroupsView.class));
         views.addItem(new SideNavItem(getTranslation("nodes.title"), NodesView.class));
         views.addItem(new SideNavItem(getTranslation("zones.title"), ZonesView.class));
+        views.addItem(new SideNavItem(getTranslation("sites.title"), SitesView.class));
         if (operator.may(Action.SEE_LOG)) {
             views.addItem(new SideNavItem(getTranslation("log.title"), LogView.class));
         }

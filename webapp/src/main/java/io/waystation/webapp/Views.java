@@ -13,6 +13,7 @@ final class Views {
         BrokerGroupsView.class,
         NodesView.class,
         ZonesView.class,
+        SitesView.class,
         LogView.class,
         ConfigurationView.class,
         BackupsView.class,

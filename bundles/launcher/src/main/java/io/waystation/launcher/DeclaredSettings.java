@@ -407,7 +407,9 @@ final class DeclaredSettings {
     private DeclaredSettings() {}
 
     static List<Setting> all() {
-        return Stream.of(NODE, BROKER, REPLICATION, WAITING, STORE).flatMap(List::stream).toList();
+        return Stream.of(NODE, BROKER, REPLICATION, WAITING, STORE, DrSettings.ALL)
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static Setting port(String key, int number, ComponentPid pid, String help) {

@@ -4,6 +4,7 @@ import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.NodeStatus;
 import io.waystation.drill.cluster.ReplicaStatus;
+import io.waystation.drill.cluster.SiteLayout;
 
 import org.jspecify.annotations.Nullable;
 
@@ -143,6 +144,18 @@ final class LocalClusterCommand extends CommandGroup {
                 description = "Broker groups; as many as nodes if not given.")
         private @Nullable Integer groups;
 
+        @Option(
+                names = "--sites",
+                paramLabel = "N",
+                description =
+                        "1 (default), or 2 for linked sites a (primary) and b with --nodes each.")
+        private @Nullable Integer sites;
+
+        @Option(
+                names = "--witness",
+                description = "Adds the witness w to two sites, for automatic failover.")
+        private boolean hasWitness;
+
         @Mixin private SettingOptions settings = new SettingOptions();
 
         @Override
@@ -152,6 +165,8 @@ final class LocalClusterCommand extends CommandGroup {
                         folder(), plan(), Installation.find().script(), progress());
             }
             if (nodes != null
+                    || sites != null
+                    || hasWitness
                     || groups != null
                     || strategy != null
                     || !settings.overrides().isEmpty()) {
@@ -166,11 +181,26 @@ final class LocalClusterCommand extends CommandGroup {
 
         private ClusterPlan plan() {
             int count = nodes == null ? 3 : nodes;
+            int groupCount = groups == null ? count : groups;
+            boolean isStandalone = layout() != SiteLayout.ONE && count == 1 && groupCount == 1;
+            String usual = isStandalone ? ClusterPlan.SINGLE : "sync";
             return new ClusterPlan(
                     count,
-                    groups == null ? count : groups,
-                    strategy == null ? "sync" : strategy,
-                    settings.overrides());
+                    groupCount,
+                    strategy == null ? usual : strategy,
+                    settings.overrides(),
+                    layout());
+        }
+
+        private SiteLayout layout() {
+            int count = sites == null ? 1 : sites;
+            if (count == 2) {
+                return hasWitness ? SiteLayout.TWO_AND_WITNESS : SiteLayout.TWO;
+            }
+            if (count != 1 || hasWitness) {
+                throw new IllegalArgumentException("--sites must be 1 or 2, and 2 with --witness");
+            }
+            return SiteLayout.ONE;
         }
 
         @Override

@@ -46,6 +46,7 @@ import java.util.Objects;
             ClientUserCommand.class,
             BackupCommand.class,
             QuarantineCommand.class,
+            DrCommand.class,
             SetupCommand.class,
             JoinCommand.class,
             SetupCodeCommand.class,

@@ -21,6 +21,7 @@ final class SettingsRules {
         checkAddresses(settings, problems);
         checkPorts(settings, problems);
         checkConsole(settings, problems);
+        DrSettings.check(settings, problems);
     }
 
     private static void checkAddresses(Settings settings, List<String> problems) {

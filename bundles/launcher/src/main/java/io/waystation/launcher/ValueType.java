@@ -149,6 +149,19 @@ sealed interface ValueType {
         }
     }
 
+    /** A {@link Name}, or empty. */
+    record OptionalName() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return text.isEmpty() ? text : new Name().parse(text);
+        }
+
+        @Override
+        public String range() {
+            return new Name().range() + ", or nothing";
+        }
+    }
+
     /** A host name or IP address, not resolved; {@code optional} allows none. */
     record Host(boolean optional) implements ValueType {
         private static final Pattern HOST =

@@ -30,6 +30,7 @@ public final class Operator {
     private final Alarms alarms;
     private final ClusterSettings settings;
     private final Quarantines quarantines;
+    private final Sites sites;
     private final Topics topics;
     private final ConsumerGroups groups;
     private final Messages messages;
@@ -72,6 +73,7 @@ public final class Operator {
         alarms = new Alarms(this, parts.alarms(), parts.shared());
         settings = new ClusterSettings(this, parts.shared());
         quarantines = new Quarantines(this, cluster, new LocalBroker(parts.container()));
+        sites = new Sites(this, parts.container());
         topics = new Topics(this, cluster, reader);
         groups = new ConsumerGroups(this, cluster);
         messages = new Messages(this, cluster);
@@ -200,6 +202,10 @@ public final class Operator {
 
     public Quarantines quarantines() {
         return quarantines;
+    }
+
+    public Sites sites() {
+        return sites;
     }
 
     public Topics topics() {

@@ -1,7 +1,7 @@
 package io.waystation.drill.cluster;
 
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -18,16 +18,19 @@ record Availability(ClusterPlan plan) {
     String missing(ClusterStatus status) {
         return those(
                 "no master that takes messages: ",
-                group -> inSync(status, group) >= Math.min(IN_SYNC_MIN, group.nodes().size()));
+                status,
+                (site, group) ->
+                        inSync(site, group) >= Math.min(IN_SYNC_MIN, group.nodes().size()));
     }
 
     /** Groups that lack a replica in sync, in words; empty: there are none. */
     String notInSync(ClusterStatus status) {
         return those(
                 "not in sync: ",
-                group ->
-                        inSync(status, group) == group.nodes().size()
-                                && status.replicas(group.name()).stream()
+                status,
+                (site, group) ->
+                        inSync(site, group) == group.nodes().size()
+                                && site.replicas(group.name()).stream()
                                         .noneMatch(ReplicaStatus::isDown));
     }
 
@@ -35,10 +38,12 @@ record Availability(ClusterPlan plan) {
         return status.master(group.name()).map(ReplicaStatus::inSync).orElse(List.of()).size();
     }
 
-    private String those(String what, Predicate<ClusterPlan.Group> fine) {
+    private String those(
+            String what, ClusterStatus status, BiPredicate<ClusterStatus, ClusterPlan.Group> fine) {
+        List<ClusterStatus> sites = plan.sites().names().stream().map(status::ofSite).toList();
         String groups =
                 plan.placement().stream()
-                        .filter(fine.negate())
+                        .filter(group -> !sites.stream().allMatch(site -> fine.test(site, group)))
                         .map(ClusterPlan.Group::name)
                         .collect(Collectors.joining(", "));
         return groups.isEmpty() ? "" : what + groups;

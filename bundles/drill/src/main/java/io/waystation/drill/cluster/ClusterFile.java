@@ -51,12 +51,14 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
             for (JsonNode node : json.required("nodes")) {
                 nodes.add(node(folder, node));
             }
+            SiteLayout sites = SiteLayout.valueOf(json.path("sites").asText(SiteLayout.ONE.name()));
             ClusterPlan plan =
                     new ClusterPlan(
-                            nodes.size(),
+                            nodes.size() / sites.names().size(),
                             json.required("groups").asInt(),
                             json.required("strategy").asText(),
-                            settings);
+                            settings,
+                            sites);
             return new ClusterFile(plan, json.required("secret").asText(), nodes);
         } catch (IOException | IllegalArgumentException e) {
             throw new ClusterException(file + " cannot be read: " + e.getMessage(), e);
@@ -80,6 +82,7 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
     void write(Path folder) {
         ObjectNode json = JSON.createObjectNode();
         json.put("strategy", plan.strategy()).put("groups", plan.groups()).put("secret", secret);
+        json.put("sites", plan.sites().name());
         ObjectNode settings = json.putObject("settings");
         plan.sortedSettings().forEach(settings::put);
         ArrayNode list = json.putArray("nodes");
@@ -138,11 +141,19 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
 
     /** The name servers, as clients are given them. */
     String nameServers() {
-        return String.join(";", nodes.stream().map(ClusterNode::nameServer).toList());
+        return String.join(
+                ";",
+                nodes.stream()
+                        .filter(node -> !node.isWitness())
+                        .map(ClusterNode::nameServer)
+                        .toList());
     }
 
     /** The text of a node's {@code etc/waystation.properties}. */
     String settingsOf(ClusterNode node) {
+        if (plan.sites() != SiteLayout.ONE) {
+            return new LinkedSettings(this).of(node);
+        }
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("node.id", node.name());
         settings.put("cluster.secret", secret);
@@ -166,7 +177,7 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
             settings.put(
                     "broker.groups",
                     joined(
-                            plan.placement().stream()
+                            plan.placement(node.site()).stream()
                                     .map(
                                             group ->
                                                     group.name()
@@ -174,8 +185,6 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
                                                             + String.join("+", group.nodes()))));
         }
         settings.put("broker.strategy", plan.strategy());
-        // What was sent is read back: it must not go because others have filled this disk.
-        settings.put("broker.retention.diskPercent", "100");
         settings.putAll(plan.sortedSettings());
         settings.computeIfPresent("node.zone", (key, zones) -> zone(zones, node));
         StringBuilder text = new StringBuilder();

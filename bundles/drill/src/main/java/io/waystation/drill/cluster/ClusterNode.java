@@ -26,6 +26,14 @@ record ClusterNode(
         return new ClusterNode(name, home, host, firstPort, started);
     }
 
+    String site() {
+        return name.substring(0, 1);
+    }
+
+    boolean isWitness() {
+        return name.equals(SiteLayout.WITNESS_NODE);
+    }
+
     ProcessState state() {
         return process == null ? ProcessState.ENDED : process.state();
     }

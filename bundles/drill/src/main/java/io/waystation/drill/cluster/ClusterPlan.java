@@ -1,5 +1,6 @@
 package io.waystation.drill.cluster;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,8 +14,10 @@ import java.util.stream.IntStream;
  * @param groups 1 to 64 broker groups
  * @param strategy how the groups replicate; {@code single}: each has one replica
  * @param settings further settings of every node
+ * @param sites with two sites, each has this many nodes and all groups
  */
-public record ClusterPlan(int nodes, int groups, String strategy, Map<String, String> settings) {
+public record ClusterPlan(
+        int nodes, int groups, String strategy, Map<String, String> settings, SiteLayout sites) {
 
     /** The strategy of groups without a second replica. */
     public static final String SINGLE = "single";
@@ -40,6 +43,11 @@ public record ClusterPlan(int nodes, int groups, String strategy, Map<String, St
         settings = Map.copyOf(settings);
     }
 
+    /** Creates the plan of a cluster at one site. */
+    public ClusterPlan(int nodes, int groups, String strategy, Map<String, String> settings) {
+        this(nodes, groups, strategy, settings, SiteLayout.ONE);
+    }
+
     ClusterPlan withNodes(int others) {
         return new ClusterPlan(others, groups, strategy, settings);
     }
@@ -53,11 +61,24 @@ public record ClusterPlan(int nodes, int groups, String strategy, Map<String, St
 
     /** In the order of their ports. */
     public List<String> nodeNames() {
-        return IntStream.range(0, nodes).mapToObj(ClusterPlan::node).toList();
+        List<String> names = new ArrayList<>();
+        sites.names()
+                .forEach(
+                        site ->
+                                IntStream.rangeClosed(1, nodes)
+                                        .forEach(number -> names.add(site + number)));
+        if (sites == SiteLayout.TWO_AND_WITNESS) {
+            names.add(SiteLayout.WITNESS_NODE);
+        }
+        return List.copyOf(names);
     }
 
     /** The groups, in the order in which they get their ports. */
     public List<Group> placement() {
+        return placement(sites.names().getFirst());
+    }
+
+    List<Group> placement(String site) {
         int replicas = strategy.equals(SINGLE) ? 1 : Math.min(nodes, REPLICAS_MAX);
         return IntStream.range(0, groups)
                 .mapToObj(
@@ -65,7 +86,7 @@ public record ClusterPlan(int nodes, int groups, String strategy, Map<String, St
                                 new Group(
                                         "g" + (group + 1),
                                         IntStream.range(group, group + replicas)
-                                                .mapToObj(i -> node(i % nodes))
+                                                .mapToObj(i -> site + (i % nodes + 1))
                                                 .toList()))
                 .toList();
     }

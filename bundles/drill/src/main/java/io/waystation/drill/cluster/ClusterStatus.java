@@ -19,6 +19,11 @@ public record ClusterStatus(List<NodeStatus> nodes) {
         nodes = List.copyOf(nodes);
     }
 
+    ClusterStatus ofSite(String site) {
+        return new ClusterStatus(
+                nodes.stream().filter(node -> node.node().startsWith(site)).toList());
+    }
+
     /** All replicas of a group. */
     public List<ReplicaStatus> replicas(String group) {
         return replicas().filter(replica -> replica.group().equals(group)).toList();

@@ -94,8 +94,9 @@ public final class LocalCluster implements AutoCloseable {
         if (exists(folder)) {
             throw new ClusterException("There is a cluster in " + folder + " already");
         }
-        int portsOfNode = ClusterNode.PORTS_OF_NODE + plan.groups();
-        int firstPort = FreePorts.row(plan.nodes() * portsOfNode);
+        boolean isLinked = plan.sites() != SiteLayout.ONE;
+        int portsOfNode = ClusterNode.PORTS_OF_NODE + plan.groups() + (isLinked ? 1 : 0);
+        int firstPort = FreePorts.row(plan.nodeNames().size() * portsOfNode);
         byte[] secret = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
         List<ClusterNode> nodes = new ArrayList<>();
@@ -105,6 +106,9 @@ public final class LocalCluster implements AutoCloseable {
         }
         ClusterFile file = new ClusterFile(plan, HexFormat.of().formatHex(secret), nodes);
         nodes.forEach(node -> prepare(node, file.settingsOf(node)));
+        if (isLinked) {
+            SharedLinkKey.create(folder);
+        }
         file.write(folder);
         return new LocalCluster(folder, file, launch, progress);
     }
@@ -160,6 +164,9 @@ public final class LocalCluster implements AutoCloseable {
     public void start(Duration limit) {
         start(file.nodes().stream().map(ClusterNode::name).toList(), limit);
         awaitMasters(limit);
+        if (plan().sites() != SiteLayout.ONE) {
+            patience.await(limit, new LinkProbe(file, api)::missing);
+        }
     }
 
     /** Starts those of these nodes that do not run, and waits until all of these are ready. */
@@ -178,6 +185,10 @@ public final class LocalCluster implements AutoCloseable {
      * @throws ClusterException when the strategy is {@code single}: its nodes are alone
      */
     public String add(Duration limit) {
+        if (plan().sites() != SiteLayout.ONE) {
+            throw new ClusterException(
+                    "Adding a node is not supported in a local cluster with two sites");
+        }
         if (plan().strategy().equals(ClusterPlan.SINGLE)) {
             throw new ClusterException("Nodes of strategy single are alone: nobody can join them");
         }

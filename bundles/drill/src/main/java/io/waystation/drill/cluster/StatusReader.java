@@ -53,9 +53,10 @@ final class StatusReader implements AutoCloseable {
     }
 
     ClusterStatus read(ClusterFile cluster) {
-        List<ClusterPlan.Group> groups = cluster.plan().placement();
+
         List<CompletableFuture<ReplicaStatus>> asked = new ArrayList<>();
         for (ClusterNode node : cluster.nodes()) {
+            List<ClusterPlan.Group> groups = cluster.plan().placement(node.site());
             for (int i = 0; i < groups.size(); i++) {
                 if (groups.get(i).nodes().contains(node.name())) {
                     asked.add(ask(node, groups.get(i).name(), brokerAddress(cluster, node, i)));

@@ -38,14 +38,17 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts the nodes and waits until all replicas are in sync. */
     public TestCluster(int nodeCount, int groups, String strategy, boolean hasConsole) {
-        Map<String, String> settings =
-                hasConsole ? Map.of() : Map.of("node.roles", "nameserver,broker");
-        nodes =
-                LocalCluster.create(
-                        directory,
-                        new ClusterPlan(nodeCount, groups, strategy, settings),
-                        PROGRAM,
-                        line -> {});
+        this(
+                new ClusterPlan(
+                        nodeCount,
+                        groups,
+                        strategy,
+                        hasConsole ? Map.of() : Map.of("node.roles", "nameserver,broker")));
+    }
+
+    /** Starts the nodes of a plan and waits until all replicas are in sync. */
+    public TestCluster(ClusterPlan plan) {
+        nodes = LocalCluster.create(directory, plan, PROGRAM, line -> {});
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
         nodes.start(LIMIT);
         nodes.awaitInSync(LIMIT);
@@ -74,9 +77,15 @@ public final class TestCluster implements AutoCloseable {
 
     /** Runs {@code bin/waystation} against the first node and returns its output. */
     public String command(String... arguments) throws IOException, InterruptedException {
+        return commandOn(nodes.plan().nodeNames().getFirst(), arguments);
+    }
+
+    /** Runs {@code bin/waystation} against a node and returns its output. */
+    public String commandOn(String node, String... arguments)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(PROGRAM.toString()));
         command.addAll(List.of(arguments));
-        command.add("--home=" + directory.resolve("n1"));
+        command.add("--home=" + directory.resolve(node));
         return run(command);
     }
 

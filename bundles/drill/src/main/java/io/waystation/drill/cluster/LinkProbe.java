@@ -1,0 +1,27 @@
+package io.waystation.drill.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.util.Map;
+
+/** Checks the DR link of two local sites through the HTTP API. */
+record LinkProbe(ClusterFile cluster, NodeApi api) {
+    /** Returns what keeps a group from being mirrored; empty if all are. */
+    String missing() {
+        try {
+            JsonNode links = api.ask(cluster.nodes().getFirst(), "GET", "/dr", Map.of());
+            for (JsonNode link : links) {
+                String state = link.path("state").asText();
+                String detail = link.path("detail").asText();
+                if (!state.equals("mirroring") || !detail.isEmpty()) {
+                    return "the link of %s is %s. %s"
+                            .formatted(link.path("group").asText(), state, detail);
+                }
+            }
+            return links.size() < cluster.plan().groups() ? "not all groups are linked yet" : "";
+        } catch (IOException e) {
+            return "the state of the link is unknown: " + e.getMessage();
+        }
+    }
+}

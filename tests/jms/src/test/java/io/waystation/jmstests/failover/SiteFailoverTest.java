@@ -1,0 +1,51 @@
+package io.waystation.jmstests.failover;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.drill.cluster.SiteLayout;
+import io.waystation.jms.WaystationConnectionFactory;
+import io.waystation.jmstests.cluster.TestCluster;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+
+import javax.jms.JMSConsumer;
+import javax.jms.JMSContext;
+import javax.jms.Queue;
+
+/** One JMS connection through a switchover, the loss of a site and its return. */
+@Tag("full")
+class SiteFailoverTest {
+    @Test
+    void aConnectionFollowsThePrimaryAndALostMessageIsQuarantined() throws Exception {
+        try (TestCluster sites =
+                        new TestCluster(
+                                new ClusterPlan(
+                                        1, 1, ClusterPlan.SINGLE, Map.of(), SiteLayout.TWO));
+                JMSContext context = new WaystationConnectionFactory(sites.url()).createContext()) {
+            Queue queue = context.createQueue("orders");
+            context.createProducer().send(queue, "mirrored");
+            sites.command("dr", "switchover", "--to=b", "--yes");
+            sites.nodes().kill("a1");
+            context.createProducer().send(queue, "lost");
+            sites.nodes().kill("b1");
+            sites.nodes().restart("a1", TestCluster.LIMIT);
+            sites.command("dr", "failover", "--to=a", "--yes");
+            context.createProducer().send(queue, "later");
+
+            JMSConsumer consumer = context.createConsumer(queue);
+            for (String body : List.of("mirrored", "later")) {
+                assertEquals(
+                        body, consumer.receiveBody(String.class, TestCluster.LIMIT.toMillis()));
+            }
+            sites.nodes().start(TestCluster.LIMIT);
+            String quarantine = sites.commandOn("b1", "quarantine", "list", "--json");
+            assertTrue(quarantine.contains("\"messages\":1,"), quarantine);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.waystation.system.drill;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.Locations;
+
+import org.awaitility.Awaitility;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Two linked sites of real nodes, operated only through the command line. */
+public final class LocalSites implements AutoCloseable {
+    private final Path directory;
+
+    public LocalSites() throws IOException {
+        directory =
+                Files.createTempDirectory(Files.createDirectories(Locations.servers()), "sites");
+    }
+
+    /** Starts both sites, and returns the name servers of the READY line. */
+    public String start(String options) {
+        String output = cluster("start --sites 2 --timeout 280 " + options);
+        return output.substring(output.lastIndexOf('=') + 1).strip();
+    }
+
+    /** Runs a {@code local-cluster} command, which must succeed, and returns its output. */
+    public String cluster(String command) {
+        List<String> words = new ArrayList<>(List.of(("local-cluster " + command).split(" ")));
+        words.addAll(List.of("--dir", directory.toString()));
+        return output(CommandLine.runHere(words.toArray(String[]::new)));
+    }
+
+    public Path home(String node) {
+        return directory.resolve(node);
+    }
+
+    /** Runs a command on a node. */
+    public CommandLine.Outcome run(String node, String command) {
+        return CommandLine.tell(home(node), command.split(" "));
+    }
+
+    /** Runs a command, which must succeed, on a node and returns its JSON. */
+    public JsonNode json(String node, String command) throws IOException {
+        return ThreeNodes.JSON.readTree(output(run(node, command + " --json --timeout 180")));
+    }
+
+    /** Waits until a node reports that every group has this primary and link state, and no lag. */
+    public void await(String node, String primary, String state) {
+        Awaitility.await()
+                .atMost(ThreeNodes.LIMIT)
+                .pollInterval(Duration.ofMillis(500))
+                .until(
+                        () -> json(node, "dr status"),
+                        links ->
+                                !links.isEmpty()
+                                        && links.valueStream()
+                                                .allMatch(
+                                                        link ->
+                                                                link.path("primary")
+                                                                                .asText()
+                                                                                .equals(primary)
+                                                                        && link.path("state")
+                                                                                .asText()
+                                                                                .equals(state)
+                                                                        && link.path("lagBytes")
+                                                                                        .asLong()
+                                                                                <= 0));
+    }
+
+    private static String output(CommandLine.Outcome outcome) {
+        if (outcome.code() != 0) {
+            throw new AssertionError(outcome);
+        }
+        return outcome.out();
+    }
+
+    @Override
+    public void close() {
+        cluster("stop");
+    }
+}

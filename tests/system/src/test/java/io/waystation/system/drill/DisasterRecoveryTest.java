@@ -1,0 +1,183 @@
+package io.waystation.system.drill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.system.client.ClientVersion;
+import io.waystation.system.client.Outgoing;
+import io.waystation.system.client.Producer;
+import io.waystation.system.client.PullConsumer;
+import io.waystation.system.client.Pulled;
+import io.waystation.system.client.PushOptions;
+import io.waystation.system.client.QueueRef;
+import io.waystation.system.client.RocketClient;
+import io.waystation.system.client.Sent;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The procedures of docs/disaster-recovery.md, on real nodes with an unmodified RocketMQ client.
+ */
+@DisabledIfSystemProperty(
+        named = "server",
+        matches = "rocketmq",
+        disabledReason = "commands of the node")
+final class DisasterRecoveryTest {
+    private static final String TOPIC = "orders";
+
+    private final Set<String> acknowledged = new TreeSet<>();
+
+    @Test
+    void aPromotedMirrorServesTheSameOffsets() throws Exception {
+        try (LocalSites sites = new LocalSites()) {
+            String atB = sites.start("--nodes 1 --groups 1").split(";", -1)[1];
+            QueueRef queue;
+            try (RocketClient client = ClientVersion.V5_5_0.connect(atB)) {
+                queue = send(client.producer("P"), "before").queue();
+                PullConsumer consumer = client.pullConsumer("C");
+                consumer.queues(TOPIC);
+                consumer.commit(queue, 1);
+            }
+            sites.await("b1", "a", "mirroring");
+            assertTrue(sites.run("b1", "dr failover --to b --yes").err().contains("is running"));
+            sites.cluster("kill a1");
+            assertTrue(sites.run("b1", "dr failover --to b").err().contains("Add --yes"));
+            assertEquals(2, sites.json("b1", "dr failover --to b --yes").at("/0/epoch").asInt());
+            try (RocketClient client = ClientVersion.V5_5_0.connect(atB)) {
+                send(client.producer("P"), "after");
+                assertEquals(1, client.pullConsumer("C").committed(queue));
+            }
+            assertStored(atB);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void clientsFollowAnAutomaticFailoverAndTheFailback() throws Exception {
+        try (LocalSites sites = new LocalSites()) {
+            String nameServers = sites.start("--nodes 1 --groups 3 --strategy sync --witness");
+            try (RocketClient client = ClientVersion.V5_5_0.connect(nameServers)) {
+                Producer producer = client.producer("P");
+                send(producer, "before");
+                Set<String> consumed = ConcurrentHashMap.newKeySet();
+                client.pushConsumer(
+                        PushOptions.of("C", TOPIC),
+                        message -> {
+                            consumed.add(place(message.queue(), message.offset(), message.body()));
+                            return true;
+                        });
+                Awaitility.await()
+                        .atMost(ThreeNodes.LIMIT)
+                        .until(() -> consumed.containsAll(acknowledged));
+                sites.await("b1", "a", "mirroring");
+                sites.cluster("kill a1");
+                sites.await("b1", "b", "disconnected");
+                send(producer, "after");
+                sites.cluster("restart a1");
+                sites.await("b1", "b", "mirroring");
+                sites.json("b1", "dr switchover --to a --yes");
+                send(producer, "back");
+                Awaitility.await()
+                        .atMost(ThreeNodes.LIMIT)
+                        .until(() -> consumed.containsAll(acknowledged));
+            }
+            assertStored(nameServers);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    @Tag("full")
+    void aReplicatedSiteIsReseededAndItsLostMessagesAreRepublished(String strategy)
+            throws Exception {
+        try (LocalSites sites = new LocalSites()) {
+            String nameServers = sites.start("--nodes 2 --groups 1 --strategy " + strategy);
+            String atA = nameServers.split(";", -1)[0];
+            try (RocketClient client = ClientVersion.V5_5_0.connect(atA)) {
+                Producer producer = client.producer("P");
+                send(producer, "mirrored");
+                sites.await("b1", "a", "mirroring");
+                List.of("kill b1", "kill b2").forEach(sites::cluster);
+                send(producer, "lost");
+                acknowledged.removeIf(place -> place.contains("lost"));
+            }
+            List.of("kill a1", "kill a2", "restart b1", "restart b2").forEach(sites::cluster);
+            Awaitility.await()
+                    .atMost(ThreeNodes.LIMIT)
+                    .until(
+                            () -> sites.run("b2", "dr failover --to b --yes"),
+                            outcome -> outcome.code() == 0);
+            sites.cluster("start --timeout 280");
+            JsonNode tail = sites.json("a1", "quarantine list").get(0);
+            assertTrue(tail.path("messages").asInt() >= 10, tail::toString);
+            sites.json("a1", "quarantine republish " + tail.path("id").asText());
+            assertEquals(2, sites.json("a2", "dr switchover --to a --yes").at("/0/digests").size());
+            try (RocketClient client = ClientVersion.V5_5_0.connect(atA)) {
+                send(client.producer("P"), "back");
+            }
+            assertTrue(
+                    assertStored(nameServers).stream()
+                                    .filter(place -> place.contains("lost"))
+                                    .count()
+                            >= 10);
+        }
+    }
+
+    /** Sends ten messages, each until it is acknowledged, and returns the last result. */
+    private Sent send(Producer producer, String prefix) {
+        Sent sent = null;
+        for (int i = 0; i < 10; i++) {
+            Outgoing message = Outgoing.of(TOPIC, prefix + i);
+            sent =
+                    Awaitility.await()
+                            .atMost(ThreeNodes.LIMIT)
+                            .pollDelay(Duration.ZERO)
+                            .ignoreExceptions()
+                            .until(() -> producer.send(message), Sent::ok);
+            acknowledged.add(place(sent.queue(), sent.offset(), message.body()));
+        }
+        return sent;
+    }
+
+    private Set<String> assertStored(String nameServers) {
+        Set<String> stored = new TreeSet<>();
+        try (RocketClient client = ClientVersion.V5_5_0.connect(nameServers)) {
+            PullConsumer consumer = client.pullConsumer("reader");
+            for (QueueRef queue : consumer.queues(TOPIC)) {
+                for (long offset = 0; offset < consumer.maxOffset(queue); ) {
+                    Pulled pulled = consumer.pull(queue, "*", offset, 32);
+                    pulled.messages()
+                            .forEach(
+                                    message ->
+                                            stored.add(
+                                                    place(
+                                                            queue,
+                                                            message.offset(),
+                                                            message.body())));
+                    assertTrue(pulled.nextOffset() > offset, pulled::toString);
+                    offset = pulled.nextOffset();
+                }
+            }
+        }
+        assertEquals(
+                List.of(), acknowledged.stream().filter(place -> !stored.contains(place)).toList());
+        return stored;
+    }
+
+    private static String place(QueueRef queue, long offset, String body) {
+        return body + " at " + offset + " of " + queue;
+    }
+}
