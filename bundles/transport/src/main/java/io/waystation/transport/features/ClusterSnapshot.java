@@ -50,13 +50,18 @@ record ClusterSnapshot(
 
     private FeatureState join() {
         Optional<FeatureState> existing =
-                states().filter(state -> state.stage() != Stage.JOINING).max(BY_LEVEL);
+                states().filter(state -> state.clusterId().isPresent()).max(BY_LEVEL);
         if (existing.isPresent()) {
             return existing.filter(state -> FeatureLevel.LATEST.isAtLeast(state.level()))
                     .orElse(own.state());
         }
-        if (supported.containsValue(FeatureLevel.V1)) {
-            return own.state().with(Stage.MEMBER, FeatureLevel.V1);
+        long old = supported.values().stream().filter(FeatureLevel.V1::equals).count();
+        long atLevelOne = old + states().filter(state -> state.stage() != Stage.JOINING).count();
+        if (atLevelOne > 0) {
+            // One stray old node must not hold this node below the level of the others.
+            int peers = own.nodes().size() - 1;
+            boolean isCertain = 2 * atLevelOne > peers || old + announced.size() > peers;
+            return isCertain ? own.state().with(Stage.MEMBER, FeatureLevel.V1) : own.state();
         }
         // With identical node lists, every node that creates the cluster computes the same state.
         boolean isNewCluster =

@@ -9,6 +9,7 @@ import io.waystation.transport.features.FeatureState.Stage;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -63,6 +64,21 @@ final class ClusterSnapshotTest {
                 state(Stage.FINALIZED, 2, "peer", 9),
                 snapshot(state(Stage.MEMBER, 1, "own", 1), state(Stage.MEMBER, 2, "peer", 9), BOTH)
                         .finalized());
+    }
+
+    @Test
+    void oneOldNodeDoesNotDecideTheLevelOfANodeWithAnEmptyDisk() {
+        NodeId third = new NodeId("n3");
+        Announcement own =
+                new Announcement(state(Stage.JOINING, 2, "own", 1), Set.of(SELF, PEER, third));
+        Map<NodeId, FeatureLevel> supported =
+                new HashMap<>(Map.of(SELF, FeatureLevel.LATEST, PEER, FeatureLevel.V1));
+        assertEquals(own.state(), new ClusterSnapshot(own, supported, Map.of(SELF, own)).next());
+
+        supported.put(third, FeatureLevel.V1);
+        assertEquals(
+                state(Stage.MEMBER, 1, "own", 1),
+                new ClusterSnapshot(own, supported, Map.of(SELF, own)).next());
     }
 
     private static FeatureState state(Stage stage, int level, String id, long createdMs) {
