@@ -2,6 +2,7 @@ package io.waystation.system;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -22,6 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +36,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A node with 1,024 file descriptors, and RocketMQ's clients at the limits of size and memory. */
@@ -42,12 +49,13 @@ final class ResourceLimitsTest extends ClientTest {
     /** Enough of them to fill a journal file. */
     private static final int SENDS_PER_ROLL = 80;
 
+    private static final ServerSettings SETTINGS =
+            ServerSettings.defaults()
+                    .with(List.of("store.journal.fileBytes=8388608"))
+                    .startedBy(List.of("prlimit", "--nofile=1024"));
     private static final OwnServer LIMITED =
             new OwnServer(
-                    ServerSettings.defaults()
-                            .with(List.of("store.journal.fileBytes=8388608"))
-                            .withoutConsole()
-                            .startedBy(List.of("prlimit", "--nofile=1024")));
+                    Boolean.getBoolean("waystation.full") ? SETTINGS : SETTINGS.withoutConsole());
 
     @Override
     MessageServer server() {
@@ -83,6 +91,45 @@ final class ResourceLimitsTest extends ClientTest {
             idle.forEach(RawConnection::close);
         }
         assertEquals(SENDS_PER_ROLL + 1, awaitSend());
+    }
+
+    @Test
+    @Tag("full")
+    void limitsTheConnectionsOfTheConsole() throws Exception {
+        Matcher port = Pattern.compile("console +\\S+:(\\d+)").matcher(status());
+        assertTrue(port.find());
+        List<Socket> open = new ArrayList<>();
+        try {
+            int limit = 1_024 / 16;
+            while (open.size() <= limit) {
+                Socket socket =
+                        new Socket(
+                                InetAddress.getLoopbackAddress(), Integer.parseInt(port.group(1)));
+                open.add(socket);
+                socket.setSoTimeout((int) PATIENCE.toMillis());
+                // The first response shows that the console has started.
+                if (open.size() == 1) {
+                    assertEquals('H', requestPage(socket));
+                }
+            }
+            open.getLast().setSoTimeout(2_000);
+            assertThrows(SocketTimeoutException.class, () -> requestPage(open.getLast()));
+            open.get(1).close();
+            open.getLast().setSoTimeout((int) PATIENCE.toMillis());
+            assertEquals('H', open.getLast().getInputStream().read());
+        } finally {
+            for (Socket socket : open) {
+                socket.close();
+            }
+        }
+    }
+
+    private static int requestPage(Socket socket) throws IOException {
+        socket.getOutputStream()
+                .write(
+                        "GET /api/ HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                                .getBytes(StandardCharsets.US_ASCII));
+        return socket.getInputStream().read();
     }
 
     @Test
