@@ -25,6 +25,7 @@ import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -36,9 +37,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.lang.management.ManagementFactory;
 import java.nio.channels.ServerSocketChannel;
 import java.util.EnumSet;
 import java.util.concurrent.TimeUnit;
+
+import javax.management.JMException;
 
 /** The web server with the web application on it. */
 final class ConsoleServer {
@@ -47,6 +51,7 @@ final class ConsoleServer {
     static final String MANAGEMENT = Management.class.getName();
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
+    private static final int CONNECTIONS_MAX = 2_048;
     private static final int THREADS_MAX = 40;
     private static final int THREADS_MIN = 4;
     private static final int IDLE_SESSION_S = (int) TimeUnit.MINUTES.toSeconds(30);
@@ -89,6 +94,7 @@ final class ConsoleServer {
                     key == null ? plain(server) : secure(server, port.socket().getLocalPort(), key);
             connector.open(port);
             server.addConnector(connector);
+            server.addBean(new NetworkConnectionLimit(connectionsMax(), connector));
             server.setHandler(
                     handler(
                             application(management, ticker, key != null, areMetricsOpen),
@@ -105,6 +111,22 @@ final class ConsoleServer {
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
         return http;
+    }
+
+    /** A small share of the process's file descriptors, so that the stores never lack them. */
+    private static int connectionsMax() {
+        try {
+            long descriptors =
+                    (Long)
+                            ManagementFactory.getPlatformMBeanServer()
+                                    .getAttribute(
+                                            ManagementFactory.getOperatingSystemMXBean()
+                                                    .getObjectName(),
+                                            "MaxFileDescriptorCount");
+            return Math.clamp(descriptors / 16, 1, CONNECTIONS_MAX);
+        } catch (JMException notUnix) {
+            return CONNECTIONS_MAX;
+        }
     }
 
     private static ServerConnector plain(Server server) {

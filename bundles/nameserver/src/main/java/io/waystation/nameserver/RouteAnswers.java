@@ -12,6 +12,7 @@ import io.waystation.wire.body.ClusterInfo;
 import io.waystation.wire.body.NameList;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicRouteData;
+import io.waystation.wire.message.Names;
 
 import org.jspecify.annotations.Nullable;
 
@@ -80,8 +81,7 @@ final class RouteAnswers {
 
     /**
      * Like {@link #route}, but the name of a cluster or broker group also has a route, without
-     * readable or writable queues: {@code createTopic} of RocketMQ's clients finds its brokers that
-     * way.
+     * readable queues: {@code createTopic} of RocketMQ's clients finds its brokers that way.
      */
     byte[] routeOfTopicOrBrokers(String name, String zone) {
         if (!table.allQueues(name).isEmpty()) {
@@ -97,10 +97,13 @@ final class RouteAnswers {
         if (named.isEmpty()) {
             return route(name, zone);
         }
-        TopicRoute unusable = new TopicRoute(name, 1, 1, QueueData.PERM_INHERIT, 0);
+        // A first send can still create a topic of this name.
+        boolean isWritable = !table.allQueues(Names.AUTO_CREATE_TOPIC).isEmpty();
+        TopicRoute route =
+                new TopicRoute(name, 1, 1, QueueData.PERM_INHERIT | QueueData.PERM_WRITE, 0);
         return new TopicRouteData(
                         named.stream().map(RouteAnswers::broker).toList(),
-                        named.stream().map(group -> queues(group, unusable, false)).toList(),
+                        named.stream().map(group -> queues(group, route, isWritable)).toList(),
                         null)
                 .encode();
     }

@@ -144,8 +144,7 @@ class NameServerTest {
     void routesClusterAndGroupNamesForCreateTopic() {
         TopicRouteData ofGroup = body(ask(route("broker-b")), TopicRouteData.class);
         assertEquals(List.of("broker-b"), names(ofGroup));
-        assertEquals(
-                1, ofGroup.getQueueDatas().getFirst().getPerm(), "neither readable nor writable");
+        assertEquals(0, ofGroup.getQueueDatas().getFirst().getPerm() & 4, "not readable");
         String cluster = ofGroup.getBrokerDatas().getFirst().getCluster();
         assertEquals(
                 List.of("broker-a", "broker-b"),

@@ -90,7 +90,7 @@ public final class Broker implements AutoCloseable {
     private volatile @Nullable AccessGate requests;
     private volatile @Nullable Runnable whenReady;
 
-    private final CompletableFuture<Failure> failure = new CompletableFuture<>();
+    private final CompletableFuture<String> failure = new CompletableFuture<>();
     private volatile boolean isStopping;
 
     /**
@@ -258,11 +258,13 @@ public final class Broker implements AutoCloseable {
         return new OpenReplica(engine, store, endpoint());
     }
 
-    /** Why the group stopped on this node, and whether a new broker may take over its store. */
-    record Failure(String reason, boolean isRecoverable) {}
+    /** As {@link GroupStore#isSafeToReopen}. */
+    boolean isSafeToReopen() {
+        return store.isSafeToReopen();
+    }
 
-    /** Completes, on the group's executor, if the group stops after an error. */
-    CompletableFuture<Failure> failure() {
+    /** Completes with the reason, on the group's executor, if the group stops after an error. */
+    CompletableFuture<String> failure() {
         return failure;
     }
 
@@ -517,8 +519,7 @@ public final class Broker implements AutoCloseable {
 
         @Override
         public void onFailure(WaystationException cause) {
-            failure.complete(
-                    new Failure(String.valueOf(cause.getMessage()), store.isSafeToReopen()));
+            failure.complete(String.valueOf(cause.getMessage()));
             routes.withdraw();
             LOG.error(
                     "Group {} has stopped on this node: {}",

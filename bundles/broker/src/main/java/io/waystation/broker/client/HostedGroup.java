@@ -158,7 +158,8 @@ public final class HostedGroup implements AutoCloseable {
         site.opened(opened.replica());
         opened.whenReady(() -> executor.execute(() -> ready(opened)));
         var unused =
-                opened.failure().thenAccept(failure -> executor.execute(() -> failed(failure)));
+                opened.failure()
+                        .thenAccept(reason -> executor.execute(() -> failed(opened, reason)));
         return opened;
     }
 
@@ -169,16 +170,21 @@ public final class HostedGroup implements AutoCloseable {
         whenReady.accept(options.group() + "@" + opened.endpoint());
     }
 
-    private void failed(Broker.Failure failure) {
-        report(failure.reason());
-        if (failure.isRecoverable()) {
+    private void failed(Broker stopped, String reason) {
+        report(reason);
+        if (mayReopen(stopped)) {
             retry(this::replace);
-        } else {
-            LOG.error(
-                    "Group {} is not restarted automatically after a failed fsync: check the disk,"
-                            + " then reboot the machine",
-                    options.group());
         }
+    }
+
+    private boolean mayReopen(Broker old) {
+        if (old.isSafeToReopen()) {
+            return true;
+        }
+        String reason = "an fsync has failed: check the disk, then reboot the machine";
+        LOG.error("Group {} is not restarted automatically because {}", options.group(), reason);
+        report(reason);
+        return false;
     }
 
     private void retry(Runnable attempt) {
@@ -213,7 +219,10 @@ public final class HostedGroup implements AutoCloseable {
             } catch (RuntimeException e) {
                 LOG.error("Group {} did not close cleanly", options.group(), e);
             }
-            reopen();
+            // Closing flushes once more.
+            if (mayReopen(old)) {
+                reopen();
+            }
         }
     }
 

@@ -447,6 +447,15 @@ public final class GroupEngine {
         if (participation.isStopped()) {
             return;
         }
+        try {
+            runPeriodicTasks();
+        } finally {
+            // Timers and retention must outlive a task that fails.
+            executor.schedule(TICK_NS, this::tick);
+        }
+    }
+
+    private void runPeriodicTasks() {
         participation.look();
         site.update();
         participation.obey();
@@ -457,7 +466,6 @@ public final class GroupEngine {
             run(retention::check, refusal -> {});
         }
         pending.tick();
-        executor.schedule(TICK_NS, this::tick);
     }
 
     private void fail(WaystationException cause) {

@@ -54,6 +54,17 @@ final class TimerTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway")
+    void deliversAfterAPeriodicTaskHasFailed() {
+        sendIn(5_000, "later");
+        group.disk(null);
+        assertThrows(RuntimeException.class, () -> group.pass(1_000));
+        group.disk(DiskUsage.UNLIMITED);
+        group.pass(4_000);
+        assertEquals(List.of("later"), group.bodies("T", 1));
+    }
+
+    @Test
     void deliversWhatWasSentWithANewPlaceAndTime() {
         ByteBuffer host = ByteBuffer.allocate(20).put(15, (byte) 1).putInt(16, 99);
         MessageDraft draft =

@@ -350,6 +350,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     }
 
     private void pause(int reason, boolean on) {
+        if (reason == OWNER_IS_BUSY) {
+            watchdog.throttled();
+        }
         pauses = on ? pauses | reason : pauses & ~reason;
         channel.config().setAutoRead(pauses == 0);
     }
@@ -367,6 +370,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     @Override
     public FlowControl flow() {
         return flow;
+    }
+
+    boolean isPausedByOwner() {
+        return (pauses & OWNER_IS_BUSY) != 0;
     }
 
     boolean isPaused() {

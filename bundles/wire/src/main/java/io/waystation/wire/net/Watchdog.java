@@ -99,7 +99,9 @@ final class Watchdog {
         isProgressCheckScheduled = false;
         if (sendDueBytes > 0 && budget.responses.isExhausted()) {
             connection.reject("it does not read its responses, and the memory budget is exhausted");
-        } else if (receiveDueBytes > 0 && budget.requests.isExhausted()) {
+        } else if (receiveDueBytes > 0
+                && !connection.isPausedByOwner()
+                && budget.requests.isExhausted()) {
             connection.reject(
                     "it does not complete its request, and the memory budget is exhausted");
         } else {

@@ -13,10 +13,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -232,6 +235,35 @@ class HardeningTest {
             Ends.await("closed", () -> log.lines().size() == 1);
             assertTrue(log.lines().get(0).contains("more than 1000000 bytes"));
             Ends.await("gone", () -> ends.server.connectionCount() == 0);
+        }
+    }
+
+    @Test
+    void keepsAConnectionThatTheServerPausedInsideAFrame() throws IOException {
+        CompletableFuture<RemotingChannel> first = new CompletableFuture<>();
+        RequestHandler pausing =
+                (channel, request) -> {
+                    if (first.complete(channel)) {
+                        channel.pauseReading();
+                    }
+                    Ends.echo(channel, request);
+                };
+        byte[] frame = request(1, 100);
+        InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (IoThreads threads = new IoThreads("exhausted", 1, new MemoryBudget(2));
+                RemotingServer server =
+                        RemotingServer.start(any, threads, pausing, new RemotingOptions());
+                RawClient paused = new RawClient(server.address());
+                RawClient stalled = new RawClient(server.address())) {
+            paused.send(
+                    ByteBuffer.allocate(frame.length + 50).put(frame).put(frame, 0, 50).array());
+            assertEquals(0, paused.receive().code());
+            stalled.send(Arrays.copyOf(frame, 50));
+            assertTrue(stalled.isClosedByServer());
+
+            paused.send(Arrays.copyOfRange(frame, 50, frame.length));
+            first.join().resumeReading();
+            assertEquals(0, paused.receive().code());
         }
     }
 

@@ -151,7 +151,10 @@ final class BackPressureTest {
         broker.await(
                 "all sends",
                 () -> {
-                    assertTrue(budget.usedBytes() < BUDGET_BYTES, budget.usedBytes() + " bytes");
+                    // The buffer of each connection can double once more before it is paused.
+                    assertTrue(
+                            budget.usedBytes() < BUDGET_BYTES + 4L * body.length,
+                            budget.usedBytes() + " bytes");
                     return responses.stream().allMatch(CompletableFuture::isDone);
                 });
         responses.forEach(

@@ -87,7 +87,7 @@ final class OneBroker implements AutoCloseable {
                         8L << 20);
         broker =
                 new Broker(
-                        options(),
+                        options(directory),
                         new NodeServices(
                                 new LmdbGroupStoreProvider(smallFiles),
                                 nameServer.registry(),
@@ -100,7 +100,7 @@ final class OneBroker implements AutoCloseable {
         connection = connect();
     }
 
-    private BrokerOptions options() {
+    static BrokerOptions options(Path directory) {
         return new BrokerOptions(
                 new NodeId("n1"),
                 "default",
@@ -209,7 +209,7 @@ final class OneBroker implements AutoCloseable {
         nameServer.close();
     }
 
-    private static final class NoPeers implements NodeTransport {
+    static final class NoPeers implements NodeTransport {
         @Override
         public NodeId self() {
             return new NodeId("n1");

@@ -1,0 +1,105 @@
+package io.waystation.simulation.limits;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.client.HostedGroup;
+import io.waystation.broker.client.NodeServices;
+import io.waystation.broker.client.NodeThreads;
+import io.waystation.broker.single.SingleReplicationStrategy;
+import io.waystation.nameserver.LocalNameServer;
+import io.waystation.spi.access.AccessRules;
+import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.mastership.Mastership;
+import io.waystation.spi.replication.Replica;
+import io.waystation.spi.replication.ReplicaContext;
+import io.waystation.spi.replication.ReplicationStrategy;
+import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.ZoneNetworks;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.GroupStoreProvider;
+import io.waystation.store.lmdb.LmdbGroupStoreProvider;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The automatic restart of a group that has failed. */
+final class GroupRestartTest {
+    private final AtomicInteger opened = new AtomicInteger();
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    @ParameterizedTest
+    @CsvSource({"false,2", "true,1"})
+    void reopensTheStoreUnlessAnFsyncFailedWhileClosing(
+            boolean failsFsync, int expectedOpens, @TempDir Path directory) throws Exception {
+        GroupStoreProvider real =
+                new LmdbGroupStoreProvider(
+                        Map.of(
+                                "store.state.bytesMax",
+                                64L << 20,
+                                "store.journal.fileBytes",
+                                8L << 20));
+        try (LocalNameServer nameServer = new LocalNameServer();
+                NodeThreads threads = new NodeThreads()) {
+            NodeServices node =
+                    new NodeServices(
+                            (name, path) -> watched(real.open(name, path), failsFsync),
+                            nameServer.registry(),
+                            new ClientZones("", () -> ZoneNetworks.NONE),
+                            () -> AccessRules.NONE,
+                            new OneBroker.NoPeers(),
+                            (name, identity, logEnd, options) -> Mastership.NONE,
+                            new ThreadEnvironment((name, failure) -> failure.printStackTrace()),
+                            threads);
+            // Closing the group waits for a restart in progress.
+            try (HostedGroup group =
+                    new HostedGroup(OneBroker.options(directory), node, endpoint -> {})) {
+                group.attach(new FailsOnce());
+                assertTrue(closed.await(OneBroker.TIMEOUT_MS, TimeUnit.MILLISECONDS));
+            }
+        }
+        assertEquals(expectedOpens, opened.get());
+    }
+
+    private GroupStore watched(GroupStore store, boolean failsFsync) {
+        opened.incrementAndGet();
+        return (GroupStore)
+                Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {GroupStore.class},
+                        (proxy, method, arguments) -> {
+                            if (method.getName().equals("close")) {
+                                closed.countDown();
+                            }
+                            if (method.getName().equals("isSafeToReopen")
+                                    && failsFsync
+                                    && closed.getCount() == 0) {
+                                return false;
+                            }
+                            return method.invoke(store, arguments);
+                        });
+    }
+
+    private final class FailsOnce implements ReplicationStrategy {
+        @Override
+        public String name() {
+            return "single";
+        }
+
+        @Override
+        public Replica open(ReplicaContext context) {
+            if (opened.get() == 1) {
+                throw new IllegalStateException("planted failure");
+            }
+            return new SingleReplicationStrategy().open(context);
+        }
+    }
+}
