@@ -1,0 +1,92 @@
+package io.waystation.jmstests.frameworks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.jmstests.cluster.TestCluster;
+
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The queue and the database agree after either side crashes during a two-phase commit. */
+@Tag("full")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class NarayanaTest {
+    private final TestCluster cluster = TestCluster.shared();
+    private final ConnectionFactory factory = Provider.factory(cluster.url());
+    private final String queue = "XA." + UUID.randomUUID();
+    @TempDir Path directory;
+
+    @BeforeEach
+    void sendOrder() {
+        try (JMSContext context = factory.createContext()) {
+            context.createProducer().send(context.createQueue(queue), "order");
+        }
+    }
+
+    @Test
+    void theCommitCompletesAfterABrokerCrash() throws Exception {
+        try (OrderProcessor processor = new OrderProcessor(cluster.url(), directory)) {
+            processor.process(
+                    queue,
+                    "commit",
+                    () -> {
+                        cluster.nodes().killAll();
+                        cluster.nodes().start(TestCluster.LIMIT);
+                    });
+        }
+        assertEquals(1, OrderProcessor.storedOrders(directory));
+        assertEquals(List.of("order confirmed"), drainQueue());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"prepare, 0, order", "commit, 1, order confirmed"})
+    void recoveryCompletesTheTransactionAfterAnApplicationCrash(
+            String faultyCall, int rows, String message) throws Exception {
+        runProcessor(queue, faultyCall);
+        assertEquals(List.of(), drainQueue());
+        runProcessor("recover");
+        assertEquals(rows, OrderProcessor.storedOrders(directory));
+        assertEquals(List.of(message), drainQueue());
+    }
+
+    private void runProcessor(String... arguments) throws Exception {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                System.getProperty("java.home") + "/bin/java",
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                OrderProcessor.class.getName(),
+                                cluster.url(),
+                                directory.toString()));
+        command.addAll(List.of(arguments));
+        cluster.run(command);
+    }
+
+    private List<String> drainQueue() {
+        try (JMSContext context = factory.createContext()) {
+            JMSConsumer consumer = context.createConsumer(context.createQueue(queue));
+            return Stream.generate(() -> consumer.receiveBodyNoWait(String.class))
+                    .takeWhile(Objects::nonNull)
+                    .toList();
+        }
+    }
+}

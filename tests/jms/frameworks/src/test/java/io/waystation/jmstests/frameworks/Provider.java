@@ -1,0 +1,28 @@
+package io.waystation.jmstests.frameworks;
+
+import jakarta.jms.ConnectionFactory;
+
+import java.util.Properties;
+
+import javax.naming.Context;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
+
+/** Finds the provider through JNDI: the Jakarta classes exist only once the jar is packaged. */
+final class Provider {
+    private Provider() {}
+
+    @SuppressWarnings("BanJNDI") // The context is in memory.
+    static ConnectionFactory factory(String url) {
+        Properties environment = new Properties();
+        environment.setProperty(
+                Context.INITIAL_CONTEXT_FACTORY,
+                "io.waystation.jms.WaystationInitialContextFactory");
+        environment.setProperty(Context.PROVIDER_URL, url);
+        try {
+            return (ConnectionFactory) new InitialContext(environment).lookup("ConnectionFactory");
+        } catch (NamingException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

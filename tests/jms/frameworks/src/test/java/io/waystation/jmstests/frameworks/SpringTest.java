@@ -1,0 +1,90 @@
+package io.waystation.jmstests.frameworks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.jmstests.cluster.TestCluster;
+
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Session;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.messaginghub.pooled.jms.JmsPoolConnectionFactory;
+import org.springframework.jms.connection.CachingConnectionFactory;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.jms.listener.DefaultMessageListenerContainer;
+import org.springframework.jms.listener.SessionAwareMessageListener;
+
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/** Spring's template and listener container on a plain, a caching and a pooled factory. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class SpringTest {
+    private final ConnectionFactory provider = Provider.factory(TestCluster.shared().url());
+    private final String queue = "SPRING." + UUID.randomUUID();
+
+    @Test
+    void worksOnThePlainFactory() throws Exception {
+        exchangeMessages(provider);
+    }
+
+    @Test
+    void worksOnTheCachingFactory() throws Exception {
+        CachingConnectionFactory caching = new CachingConnectionFactory(provider);
+        try {
+            exchangeMessages(caching);
+        } finally {
+            caching.destroy();
+        }
+    }
+
+    @Test
+    void worksOnPooledJms() throws Exception {
+        JmsPoolConnectionFactory pool = new JmsPoolConnectionFactory();
+        pool.setConnectionFactory(provider);
+        try {
+            exchangeMessages(pool);
+        } finally {
+            pool.stop();
+        }
+    }
+
+    private void exchangeMessages(ConnectionFactory factory) throws JMSException {
+        JmsTemplate template = new JmsTemplate(factory);
+        template.setReceiveTimeout(TestCluster.LIMIT.toMillis());
+        template.convertAndSend(queue, Map.of("order", 1));
+        assertEquals(Map.of("order", 1), template.receiveAndConvert(queue));
+
+        DefaultMessageListenerContainer container = new DefaultMessageListenerContainer();
+        container.setConnectionFactory(factory);
+        container.setDestinationName(queue);
+        container.setSessionTransacted(true);
+        container.setConcurrentConsumers(3);
+        container.setReceiveTimeout(50);
+        container.setMessageListener(
+                (SessionAwareMessageListener<Message>) SpringTest::replyButFailOnce);
+        container.afterPropertiesSet();
+        container.start();
+        try {
+            assertEquals(
+                    "attempt 2",
+                    template.sendAndReceive(queue, Session::createMessage).getBody(String.class));
+        } finally {
+            container.shutdown();
+        }
+    }
+
+    private static void replyButFailOnce(Message request, Session session) throws JMSException {
+        session.createProducer(request.getJMSReplyTo())
+                .send(
+                        session.createTextMessage(
+                                "attempt " + request.getIntProperty("JMSXDeliveryCount")));
+        if (!request.getJMSRedelivered()) {
+            throw new IllegalArgumentException("Expected by the test");
+        }
+    }
+}
