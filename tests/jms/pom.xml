@@ -67,6 +67,13 @@
       <version>${reference.artemis.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- For PackagedJarsTest. It comes last, so that the 2.0 API hides it from the other tests. -->
+    <dependency>
+      <groupId>org.apache.geronimo.specs</groupId>
+      <artifactId>geronimo-jms_1.1_spec</artifactId>
+      <version>1.1.1</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

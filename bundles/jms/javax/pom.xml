@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-jms-javax</artifactId>
   <name>Waystation JMS for javax.jms</name>
-  <description>The self-contained provider for JMS 1.1 and 2.0; needs only the JMS 2.0 API</description>
+  <description>The self-contained provider for JMS 1.1 and 2.0; needs only the JMS API</description>
   <dependencies>
     <dependency>
       <groupId>javax.jms</groupId>

@@ -196,7 +196,7 @@ public class WaystationConnectionFactory
     public JMSContext createContext(
             @Nullable String name, @Nullable String secret, int sessionMode) {
         runUnchecked(() -> WaystationConnection.checkSessionMode(sessionMode));
-        return new WaystationContext(
+        return WaystationContext.create(
                 unchecked(() -> connect(Domain.ANY, name, secret)), sessionMode);
     }
 
@@ -207,7 +207,7 @@ public class WaystationConnectionFactory
 
     @Override
     public XAJMSContext createXAContext(@Nullable String name, @Nullable String secret) {
-        return new WaystationXAContext(unchecked(() -> connect(Domain.ANY, name, secret)));
+        return WaystationXAContext.create(unchecked(() -> connect(Domain.ANY, name, secret)));
     }
 
     private WaystationConnection connect(

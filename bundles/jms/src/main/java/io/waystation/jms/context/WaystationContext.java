@@ -53,8 +53,15 @@ public class WaystationContext implements JMSContext {
 
     private @Nullable MessageProducer producer;
 
-    /** Takes ownership of the connection, which is closed with the last context that uses it. */
-    public WaystationContext(WaystationConnection connection, int sessionMode) {
+    /**
+     * Takes ownership of the connection, which is closed with the last context that uses it. Unlike
+     * a constructor, this method lets its caller load with the JMS 1.1 API.
+     */
+    public static JMSContext create(WaystationConnection connection, int sessionMode) {
+        return new WaystationContext(connection, sessionMode);
+    }
+
+    WaystationContext(WaystationConnection connection, int sessionMode) {
         this(connection, new AtomicInteger(), sessionMode);
     }
 

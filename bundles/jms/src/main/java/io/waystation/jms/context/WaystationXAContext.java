@@ -15,7 +15,11 @@ import javax.transaction.xa.XAResource;
 public final class WaystationXAContext extends WaystationContext implements XAJMSContext {
 
     /** Takes ownership of the connection. */
-    public WaystationXAContext(WaystationConnection connection) {
+    public static XAJMSContext create(WaystationConnection connection) {
+        return new WaystationXAContext(connection);
+    }
+
+    private WaystationXAContext(WaystationConnection connection) {
         super(connection, SESSION_TRANSACTED);
     }
 

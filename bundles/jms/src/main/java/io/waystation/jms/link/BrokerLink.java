@@ -63,7 +63,7 @@ public final class BrokerLink {
     private volatile @Nullable WireException failure;
     private volatile String resourceManagerId = "";
     private volatile String lossReason = "";
-    private volatile long lastDeliveryId;
+    private long lastDeliveryId;
     private volatile boolean hasResponded;
     private long quietSinceNs;
 
@@ -113,14 +113,30 @@ public final class BrokerLink {
         return submit(operation, fields).await();
     }
 
-    /** Queues a request without blocking. */
-    public Request submit(JmsOperation operation, JmsFields fields) {
-        return enqueue(operation, fields, false);
+    /**
+     * Waits for a request that frees resources, but not through an outage: it then takes effect
+     * after reconnecting, or the broker frees the resources itself.
+     */
+    public void awaitWhileConnected(Request request) throws JMSException {
+        try (Mutex.Hold hold = mutex.hold()) {
+            request.whenDone(changed::signalAll);
+            while (!request.isDone() && isConnected()) {
+                changed.awaitUninterruptibly();
+            }
+        }
+        if (request.isDone()) {
+            request.awaitCleanup();
+        }
     }
 
-    /** Queues a request that has no response and is lost with its socket. */
-    public void submitOneWay(JmsOperation operation, JmsFields fields) {
-        enqueue(operation, fields, true);
+    /** Queues a request without blocking. */
+    public Request submit(JmsOperation operation, JmsFields fields) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            Request request = requests.add(operation, fields);
+            failRequestsIfEnded();
+            transmit();
+            return request;
+        }
     }
 
     /** Creates a resource, and creates it again whenever the broker has expired the connection. */
@@ -152,15 +168,6 @@ public final class BrokerLink {
         }
     }
 
-    private Request enqueue(JmsOperation operation, JmsFields fields, boolean isOneWay) {
-        try (Mutex.Hold hold = mutex.hold()) {
-            Request request = requests.add(operation, fields, isOneWay);
-            failRequestsIfEnded();
-            transmit();
-            return request;
-        }
-    }
-
     @SuppressWarnings("FutureReturnValueIgnored")
     private void transmit() {
         while (socket != null && requests.canSend()) {
@@ -172,19 +179,16 @@ public final class BrokerLink {
             RemotingCommand frame =
                     RemotingCommand.request(request.operation.code(), Serialization.BINARY)
                             .withBody(request.body);
-            if (request.isOneWay) {
-                channel.sendOneWay(frame);
-            } else {
-                channel.call(frame, REQUEST_TIMEOUT_MS)
-                        .whenComplete(
-                                (response, error) -> {
-                                    if (error == null) {
-                                        onResponse(channel, request, response);
-                                    } else {
-                                        detach(channel, String.valueOf(error.getMessage()));
-                                    }
-                                });
-            }
+
+            channel.call(frame, REQUEST_TIMEOUT_MS)
+                    .whenComplete(
+                            (response, error) -> {
+                                if (error == null) {
+                                    onResponse(channel, request, response);
+                                } else {
+                                    detach(channel, String.valueOf(error.getMessage()));
+                                }
+                            });
         }
     }
 
@@ -343,7 +347,21 @@ public final class BrokerLink {
         return lossReason;
     }
 
-    long lastDeliveryId() {
-        return lastDeliveryId;
+    /** Returns the fields of {@code CONNECT} that tell the broker what this client has seen. */
+    JmsFields progress() {
+        try (Mutex.Hold hold = mutex.hold()) {
+            return new JmsFields()
+                    .with(JmsField.LAST_DELIVERY, lastDeliveryId)
+                    .with(
+                            JmsField.SEQUENCE,
+                            requests.confirmedSequence == 0 ? null : requests.confirmedSequence);
+        }
+    }
+
+    void resetProgress() {
+        try (Mutex.Hold hold = mutex.hold()) {
+            lastDeliveryId = 0;
+            requests.confirmedSequence = 0;
+        }
     }
 }

@@ -37,6 +37,10 @@ public final class LinkSupervisor {
     private final Connector connector;
     private final String user;
     private String master = "";
+
+    /** After a network glitch the same master is still there, even if no name server is. */
+    private boolean isMasterKnown;
+
     private long attempt;
     private @Nullable Long epoch;
     private boolean hasExpired;
@@ -124,8 +128,10 @@ public final class LinkSupervisor {
     private void monitor(RemotingChannel socket) throws InterruptedException {
         long heartbeatNs = System.nanoTime();
         while (link.transmitFor(Connector.ROUTE_CHECK_MS)) {
-            if (link.unresponsiveMs() > Connector.RESPONSE_TIMEOUT_MS
-                    || (link.unresponsiveMs() > SUSPICION_MS && connector.isReplaced(master))) {
+            if (link.unresponsiveMs() > SUSPICION_MS && connector.isReplaced(master)) {
+                isMasterKnown = false;
+                link.detach(socket, "Another broker is master");
+            } else if (link.unresponsiveMs() > Connector.RESPONSE_TIMEOUT_MS) {
                 link.detach(socket, "The broker does not respond");
             } else if (elapsedMs(heartbeatNs) >= HEARTBEAT_INTERVAL_MS) {
                 heartbeatNs = System.nanoTime();
@@ -135,12 +141,12 @@ public final class LinkSupervisor {
     }
 
     private RemotingChannel connectWithRetries() throws InterruptedException {
-        // After a network glitch the same master is still there, even if no name server is.
-        boolean isMasterKnown = !master.isEmpty();
+
         while (true) {
             try {
                 if (!isMasterKnown) {
                     master = connector.findMaster();
+                    isMasterKnown = true;
                 }
                 return handshake(connector.open(master));
             } catch (WireException e) {
@@ -171,16 +177,16 @@ public final class LinkSupervisor {
     private RemotingChannel handshake(RemotingChannel socket) throws InterruptedException {
         try {
             JmsFields request =
-                    new JmsFields()
+                    link.progress()
                             .with(JmsField.CONNECTION, link.id())
                             .with(JmsField.ATTEMPT, ++attempt)
-                            .with(JmsField.EPOCH, epoch)
-                            .with(JmsField.LAST_DELIVERY, link.lastDeliveryId());
+                            .with(JmsField.EPOCH, epoch);
             JmsFields response =
                     connector.call(socket, JmsOperation.CONNECT.request(request), master);
             hasExpired |= epoch != null && !epoch.equals(response.get(JmsField.EPOCH));
             epoch = response.get(JmsField.EPOCH);
             if (hasExpired) {
+                link.resetProgress();
                 restoreResources(socket);
             }
             link.attach(socket, user + '@' + response.get(JmsField.NAME), hasExpired);

@@ -24,18 +24,16 @@ public final class Request {
     /** The request's sequence number, or for an unsequenced one the latest before it. */
     final long sequence;
 
-    final boolean isOneWay;
     int transmissions;
     private final CompletableFuture<JmsFields> response = new CompletableFuture<>();
 
     /** Not stages of the future, which a waiting thread might run without the mutex. */
     private final List<Runnable> actions = new ArrayList<>();
 
-    Request(JmsOperation operation, byte[] body, long sequence, boolean isOneWay) {
+    Request(JmsOperation operation, byte[] body, long sequence) {
         this.operation = operation;
         this.body = body;
         this.sequence = sequence;
-        this.isOneWay = isOneWay;
     }
 
     /** Returns whether the request loses its meaning when its socket closes. */

@@ -26,11 +26,14 @@ final class RequestQueue {
     private long inFlightBytes;
     private long sequence;
 
-    Request add(JmsOperation operation, JmsFields fields, boolean isOneWay) {
+    /** The highest sequence that succeeded in this epoch. A broker that lacks it has lost state. */
+    long confirmedSequence;
+
+    Request add(JmsOperation operation, JmsFields fields) {
         if (operation.isSequenced()) {
             fields.with(JmsField.SEQUENCE, ++sequence);
         }
-        Request request = new Request(operation, fields.encode(), sequence, isOneWay);
+        Request request = new Request(operation, fields.encode(), sequence);
         fields.with(JmsField.SEQUENCE, null);
         if (request.body.length > JmsProtocol.REQUEST_BYTES_MAX) {
             request.fail(
@@ -53,14 +56,15 @@ final class RequestQueue {
     Request takeNext() {
         Request request = unsent.remove();
         request.transmissions++;
-        if (!request.isOneWay) {
-            inFlight.add(request);
-            inFlightBytes += request.body.length;
-        }
+        inFlight.add(request);
+        inFlightBytes += request.body.length;
         return request;
     }
 
     void answered(Request request) {
+        if (request.operation.isSequenced() && !request.hasFailed()) {
+            confirmedSequence = Math.max(confirmedSequence, request.sequence);
+        }
         if (inFlight.remove(request)) {
             inFlightBytes -= request.body.length;
         }

@@ -152,6 +152,11 @@ final class Dispatcher {
         assigned.add(delivery);
     }
 
+    /** Forgets deliveries that the broker has taken back. */
+    void discardAssigned() {
+        assigned.clear();
+    }
+
     void listenersChanged() {
         if (!hasListenerThread && hasListeners()) {
             Thread thread = new Thread(this::runListeners, "waystation-jms-session");

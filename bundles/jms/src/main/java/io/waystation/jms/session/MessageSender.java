@@ -104,7 +104,10 @@ final class MessageSender {
                 .with(JmsField.UPLOAD, upload)
                 .with(JmsField.BODY_LENGTH, body.length);
         byte[] encoded = encode(envelope, 0);
-        JmsFields chunk = new JmsFields().with(JmsField.UPLOAD, upload);
+        JmsFields chunk =
+                new JmsFields()
+                        .with(JmsField.DESTINATION, envelope.get(JmsField.DESTINATION))
+                        .with(JmsField.UPLOAD, upload);
         try {
             for (int from = 0; from < body.length; from += JmsProtocol.CHUNK_BYTES_MAX) {
                 int to = Math.min(body.length, from + JmsProtocol.CHUNK_BYTES_MAX);

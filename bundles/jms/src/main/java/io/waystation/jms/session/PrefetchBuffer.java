@@ -7,9 +7,14 @@ import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+
+import javax.jms.ExceptionListener;
+import javax.jms.JMSException;
 
 /**
  * The deliveries that a consumer has not yet passed to the application, and the credit that limits
@@ -31,6 +36,7 @@ final class PrefetchBuffer {
     private final ConnectionUrl url;
     private final long consumerNumber;
     private final Runnable onChange;
+    private final ExceptionListener onRefusal;
     private final Deque<JmsFields> deliveries = new ArrayDeque<>();
 
     // What is buffered plus what the broker may still send.
@@ -43,12 +49,19 @@ final class PrefetchBuffer {
     private long lastTakenId;
     private int recallsInFlight;
     private boolean isDraining;
+    private @Nullable JMSException refusal;
 
-    PrefetchBuffer(BrokerLink link, ConnectionUrl url, long consumerNumber, Runnable onChange) {
+    PrefetchBuffer(
+            BrokerLink link,
+            ConnectionUrl url,
+            long consumerNumber,
+            Runnable onChange,
+            ExceptionListener onRefusal) {
         this.link = link;
         this.url = url;
         this.consumerNumber = consumerNumber;
         this.onChange = onChange;
+        this.onRefusal = onRefusal;
     }
 
     void add(JmsFields delivery) {
@@ -66,10 +79,36 @@ final class PrefetchBuffer {
             streak = wasSlow ? streak / 2 : Math.min(streak + 1, GROWTH_DIVISOR * url.prefetch());
         }
         if (canGrant()
+                && refusal == null
                 && (outstanding <= window() / 2 || outstandingBytes <= url.prefetchBytes() / 2)) {
-            link.submitOneWay(JmsOperation.FLOW, grant());
+            Request flow = link.submit(JmsOperation.FLOW, grant());
+            flow.whenDone(() -> noteRefusal(flow));
         }
         return !deliveries.isEmpty();
+    }
+
+    private void noteRefusal(Request flow) {
+        try {
+            flow.awaitCleanup();
+        } catch (JMSException e) {
+            if (refusal == null && recallsInFlight == 0) {
+                refusal = e;
+                clearCredit();
+                onRefusal.onException(e);
+                onChange.run();
+            }
+        }
+    }
+
+    /**
+     * Throws why the broker refused credit, such as a revoked permission, and allows another try.
+     */
+    void checkNotRefused() throws JMSException {
+        JMSException reason = refusal;
+        refusal = null;
+        if (reason != null) {
+            throw reason;
+        }
     }
 
     JmsFields take() {
@@ -127,7 +166,9 @@ final class PrefetchBuffer {
     void onConnected(boolean hasExpired) {
         if (hasExpired) {
             deliveries.clear();
+            lastTakenId = 0;
         }
+        refusal = null;
         clearCredit();
     }
 

@@ -1,5 +1,7 @@
 package io.waystation.jms.session;
 
+import io.waystation.jms.message.WaystationMessage;
+
 import javax.jms.DeliveryMode;
 import javax.jms.JMSException;
 import javax.jms.Message;
@@ -42,10 +44,15 @@ public class SendOptions {
         message.setJMSPriority(priority);
         message.setJMSTimestamp(disableMessageTimestamp ? 0 : nowMs);
         message.setJMSExpiration(timeToLiveMs <= 0 ? 0 : after(nowMs, timeToLiveMs));
+        long deliveryTime = after(nowMs, deliveryDelayMs);
+        if (message instanceof WaystationMessage) {
+            ((WaystationMessage) message).setJMSDeliveryTime(deliveryTime);
+            return;
+        }
         try {
-            message.setJMSDeliveryTime(after(nowMs, deliveryDelayMs));
-        } catch (AbstractMethodError ignored) {
-            // A message of a JMS 1.1 provider does not have this header.
+            message.setJMSDeliveryTime(deliveryTime);
+        } catch (AbstractMethodError | NoSuchMethodError ignored) {
+            // The message's provider, or the API on the class path, is JMS 1.1.
         }
     }
 

@@ -122,6 +122,12 @@ final class SessionWork {
             return true;
         } catch (IllegalStateException takenBack) {
             return false;
+        } catch (JMSException e) {
+            if (BrokerErrors.isOutcomeUnknown(e)) {
+                // The broker may have deleted the message. If not, it is redelivered and flagged.
+                return true;
+            }
+            throw e;
         }
     }
 

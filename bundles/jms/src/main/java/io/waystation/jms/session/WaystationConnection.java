@@ -385,6 +385,9 @@ public final class WaystationConnection implements XAQueueConnection, XATopicCon
         @Override
         public void onConnected(boolean hasExpired) {
             buffers.values().forEach(buffer -> buffer.onConnected(hasExpired));
+            if (hasExpired) {
+                sessions.forEach(session -> session.dispatcher.discardAssigned());
+            }
             wakeSessions();
         }
 

@@ -56,7 +56,15 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
         destination = connection.destinations.resolve(definition.get(JmsField.DESTINATION));
         selector = definition.find(JmsField.SELECTOR);
         noLocal = definition.is(JmsField.NO_LOCAL);
-        buffer = new PrefetchBuffer(link, connection.url, number, dispatcher::wake);
+        buffer =
+                new PrefetchBuffer(
+                        link, connection.url, number, dispatcher::wake, this::reportIfListening);
+    }
+
+    private void reportIfListening(JMSException refusal) {
+        if (listener() != null) {
+            connection.report(refusal);
+        }
     }
 
     /** Opens a consumer from the fields of {@code OPEN_CONSUMER}. */
@@ -176,6 +184,7 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
             if (connection.isDelivering() && buffer.fill()) {
                 return true;
             }
+            buffer.checkNotRefused();
             long leftNs = timeoutNs - (System.nanoTime() - startNs);
             if (leftNs <= 0) {
                 break;
@@ -257,7 +266,7 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
 
     @Override
     public void close() throws JMSException {
-        beginClose().awaitCleanup();
+        link.awaitWhileConnected(beginClose());
     }
 
     /** Waits for a delivery in progress, but not for the broker. */

@@ -1,5 +1,7 @@
 package io.waystation.jms.session;
 
+import static io.waystation.jms.error.JmsExceptions.runUnchecked;
+
 import io.waystation.jms.destination.Destinations;
 import io.waystation.jms.link.Mutex;
 import io.waystation.jms.link.Request;
@@ -24,7 +26,6 @@ import java.util.List;
 import javax.jms.BytesMessage;
 import javax.jms.Destination;
 import javax.jms.IllegalStateException;
-import javax.jms.IllegalStateRuntimeException;
 import javax.jms.InvalidDestinationException;
 import javax.jms.InvalidSelectorException;
 import javax.jms.JMSException;
@@ -382,9 +383,13 @@ public class WaystationSession implements QueueSession, TopicSession {
 
     @Override
     public void run() {
+        runUnchecked(this::deliverAssigned);
+    }
+
+    private void deliverAssigned() throws IllegalStateException {
         MessageListener current = listener;
         if (current == null) {
-            throw new IllegalStateRuntimeException("The session has no MessageListener");
+            throw new IllegalStateException("The session has no MessageListener");
         }
         dispatcher.runAssigned(current);
     }
@@ -404,7 +409,7 @@ public class WaystationSession implements QueueSession, TopicSession {
             connection.unregister(this);
         }
         for (Request request : requests) {
-            request.awaitCleanup();
+            connection.link.awaitWhileConnected(request);
         }
     }
 

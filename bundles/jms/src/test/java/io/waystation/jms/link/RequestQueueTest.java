@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.JmsProtocol;
@@ -40,8 +41,17 @@ class RequestQueueTest {
         assertTrue(flow.isDone());
     }
 
+    @Test
+    void onlySuccessfulSequencedRequestsAreConfirmed() {
+        add(JmsOperation.SEND).complete(new JmsFields());
+        add(JmsOperation.SEND).fail(JmsError.SECURITY.exception("Refused"));
+        add(JmsOperation.HEARTBEAT).complete(new JmsFields());
+        sendAll().forEach(queue::answered);
+        assertEquals(1, queue.confirmedSequence);
+    }
+
     private Request add(JmsOperation operation) {
-        return queue.add(operation, new JmsFields(), false);
+        return queue.add(operation, new JmsFields());
     }
 
     private List<Request> sendAll() {

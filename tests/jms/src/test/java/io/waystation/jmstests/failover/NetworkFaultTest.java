@@ -4,23 +4,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.jmstests.JmsFixture;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 import javax.jms.Connection;
 import javax.jms.InvalidClientIDException;
+import javax.jms.JMSConsumer;
 import javax.jms.JMSException;
 import javax.jms.Message;
 import javax.jms.MessageConsumer;
+import javax.jms.MessageFormatRuntimeException;
 import javax.jms.MessageProducer;
 import javax.jms.Session;
 import javax.jms.TemporaryQueue;
@@ -105,6 +111,38 @@ class NetworkFaultTest extends JmsFixture {
         expect(consumer, "b");
         expect(replies, "c");
         transacted.commit();
+    }
+
+    @Test
+    void closingASessionDoesNotWaitForTheBrokerToReturn() throws Exception {
+        Session client = connectThroughRelay("").createSession(Session.CLIENT_ACKNOWLEDGE);
+        send(queue, "a");
+        next(client.createConsumer(queue));
+        broker.relay.hold(TcpRelay.Direction.FORWARD);
+        broker.relay.reset();
+        inBackground(client::close).get(WAIT_MS, TimeUnit.MILLISECONDS);
+        broker.dropSockets();
+        expectInQueue("a");
+    }
+
+    @Test
+    void aMessageWhoseAcknowledgementIsInDoubtStillReachesTheApplication() throws Exception {
+        broker = closeLater(new RelayedBroker());
+        JMSConsumer consumer =
+                closeLater(broker.factory("failoverTimeoutMs=200").createContext())
+                        .createConsumer(queue);
+        send(queue, "a");
+        // Leaves the message in the client's buffer.
+        assertThrows(MessageFormatRuntimeException.class, () -> consumer.receiveBody(Long.class));
+        broker.relay.hold(TcpRelay.Direction.BACKWARD);
+        CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+        Executable receiving = () -> assertEquals("a", consumer.receiveBody(String.class));
+        Thread receiver = Thread.ofPlatform().start(() -> check(outcome, receiving));
+        do {
+            assertBlocked(outcome);
+        } while (receiver.getState() != Thread.State.WAITING);
+        broker.relay.reset();
+        assertTrue(outcome.get());
     }
 
     @Test

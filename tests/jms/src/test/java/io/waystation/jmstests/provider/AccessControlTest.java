@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import javax.jms.ConnectionFactory;
 import javax.jms.JMSSecurityException;
 import javax.jms.JMSSecurityRuntimeException;
+import javax.jms.MessageConsumer;
 import javax.jms.Queue;
 import javax.jms.Session;
 
@@ -57,6 +58,17 @@ class AccessControlTest extends JmsFixture {
                 () -> shop.createConsumer(queue));
         Queue orders = shop.createQueue("ORDERS.IN");
         sendIn(shop, orders, "a");
-        expect(shop.createConsumer(orders), "a");
+        MessageConsumer consumer = shop.createConsumer(orders);
+        expect(consumer, "a");
+
+        cluster.command("client-user", "change", "shop", "--topic", "ORDERS*=PUB");
+        assertThrows(
+                JMSSecurityException.class,
+                () -> {
+                    while (!Thread.interrupted()) {
+                        consumer.receiveNoWait();
+                    }
+                });
+        assertThrows(JMSSecurityException.class, consumer::receive);
     }
 }

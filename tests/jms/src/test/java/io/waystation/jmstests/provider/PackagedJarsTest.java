@@ -24,6 +24,7 @@ import java.util.UUID;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 
 /** An application runs with one jar of {@code clients/} and the JMS API, and nothing else. */
 class PackagedJarsTest {
@@ -35,6 +36,18 @@ class PackagedJarsTest {
         assertEquals(
                 expectedOutput(apiVersion, System.getProperty("java.specification.version")),
                 runApplication(flavour, System.getProperty("java.home")));
+    }
+
+    @Test
+    void aLegacyApplicationKeepsItsJms11Api() throws Exception {
+        String api =
+                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                        .filter(entry -> entry.contains("jms_1.1_spec"))
+                        .findAny()
+                        .orElseThrow();
+        assertEquals(
+                List.of("browsed 1", "InvalidSelectorException", "reply to 1"),
+                run("LegacyApplication", "javax", Path.of(api), System.getProperty("java.home")));
     }
 
     @Test
@@ -76,8 +89,15 @@ class PackagedJarsTest {
     }
 
     private List<String> runApplication(String flavour, String javaHome) throws Exception {
-        Path source = directory.resolve("Application.java");
-        try (InputStream template = getClass().getResourceAsStream("/Application.java.txt")) {
+        Class<?> type = Class.forName(flavour + ".jms.JMSContext");
+        Path api = Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+        return run("Application", flavour, api, javaHome);
+    }
+
+    private List<String> run(String program, String flavour, Path api, String javaHome)
+            throws Exception {
+        Path source = directory.resolve(program + ".java");
+        try (InputStream template = getClass().getResourceAsStream("/" + program + ".java.txt")) {
             Files.writeString(
                     source,
                     new String(template.readAllBytes(), UTF_8)
@@ -89,13 +109,7 @@ class PackagedJarsTest {
                         "java.naming.factory.initial=io.waystation.jms.WaystationInitialContextFactory",
                         "java.naming.provider.url=" + TestCluster.shared().url(),
                         "queue.jms/orders=ORDERS." + UUID.randomUUID()));
-        Path api =
-                Path.of(
-                        Class.forName(flavour + ".jms.Message")
-                                .getProtectionDomain()
-                                .getCodeSource()
-                                .getLocation()
-                                .toURI());
+
         String classPath =
                 String.join(
                         File.pathSeparator,
@@ -121,7 +135,7 @@ class PackagedJarsTest {
                                 "-XX:TieredStopAtLevel=1",
                                 "-cp",
                                 classPath,
-                                "Application"))
+                                program))
                 .lines()
                 .toList();
     }

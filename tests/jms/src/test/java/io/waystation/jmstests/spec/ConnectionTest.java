@@ -123,6 +123,7 @@ class ConnectionTest extends SpecFixture {
                                 }));
         outcome.get();
         session.close();
+        referenceDiffers("redelivers the message of a listener that closed its consumer");
         expectInQueue("b");
     }
 

@@ -141,6 +141,7 @@ class MessageBodiesTest extends SpecFixture {
         assertThrows(MessageNotReadableException.class, message::readString);
         StreamMessage received = (StreamMessage) roundTrip(message);
         assertThrows(NumberFormatException.class, received::readInt);
+        referenceDiffers("advances after a NumberFormatException");
         assertEquals("x", received.readString());
         assertNull(received.readObject());
         assertThrows(MessageEOFException.class, received::readObject);
@@ -171,7 +172,7 @@ class MessageBodiesTest extends SpecFixture {
     @Test
     void getBodyChecksTheType() throws Exception {
         MapMessage map = session.createMapMessage();
-        assertNull(map.getBody(Boolean.class));
+
         map.setChar("c", 'c');
         assertEquals(Map.of("c", 'c'), roundTrip(map).getBody(Map.class));
         assertFalse(map.isBodyAssignableTo(String.class));
@@ -184,6 +185,8 @@ class MessageBodiesTest extends SpecFixture {
                 () -> map.getBody(String.class),
                 () -> stream.getBody(Object.class),
                 () -> session.createTextMessage("a").getBody(Integer.class));
+        referenceDiffers("treats an empty map as a body");
+        assertNull(session.createMapMessage().getBody(Boolean.class));
     }
 
     @Test

@@ -101,6 +101,7 @@ class QueueTest extends SpecFixture {
         Connection owner = connect(factory);
         TemporaryQueue temporary = owner.createSession().createTemporaryQueue();
         owner.close();
+        referenceDiffers("accepts sends to a deleted temporary queue");
         assertThrows(InvalidDestinationException.class, () -> sendIn(session, temporary, "a"));
     }
 

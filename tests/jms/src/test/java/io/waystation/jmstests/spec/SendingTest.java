@@ -78,12 +78,14 @@ class SendingTest extends SpecFixture {
                     onOutcome(sent -> completed.add(text((Message) sent))));
         }
         session.close();
+        referenceDiffers("does not complete all sends in order before close returns");
         assertEquals(List.of(numbers(0, 3_000)), completed);
         expectInQueue(numbers(0, 3_000));
     }
 
     @Test
     void aCompletionListenerMustNotCloseOrCommit() throws Exception {
+        referenceDiffers("allows commit and rollback in the classic API");
         Session transacted = connection.createSession(Session.SESSION_TRANSACTED);
         MessageProducer producer = transacted.createProducer(queue);
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();

@@ -55,6 +55,7 @@ class SimplifiedApiTest extends SpecFixture {
                         message.getJMSPriority(),
                         message.getJMSType(),
                         message.getIntProperty("p")));
+        referenceDiffers("shares options between the producers of a context");
         assertEquals(4, context.createProducer().getPriority());
     }
 
@@ -65,6 +66,7 @@ class SimplifiedApiTest extends SpecFixture {
         assertThrows(
                 MessageFormatRuntimeException.class,
                 () -> consumer.receiveBody(Long.class, WAIT_MS));
+        referenceDiffers("consumes the message");
         Message again = consumer.receive(WAIT_MS);
         assertEquals("a", text(again));
         assertFalse(again.getJMSRedelivered());

@@ -6,7 +6,7 @@ import io.waystation.jmstests.JmsFixture;
 
 import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServers;
-import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.activemq.artemis.jms.client.ActiveMQJMSConnectionFactory;
 
 import javax.jms.ConnectionFactory;
 
@@ -33,7 +33,7 @@ abstract class SpecFixture extends JmsFixture {
                             .addAcceptorConfiguration("vm", "vm://0");
             ActiveMQServers.newActiveMQServer(configuration, false).start();
             reference =
-                    new ActiveMQConnectionFactory(
+                    new ActiveMQJMSConnectionFactory(
                             "vm://0?consumerWindowSize=0&blockOnAcknowledge=true&blockOnNonDurableSend=true&confirmationWindowSize=1048576");
         }
         return reference;

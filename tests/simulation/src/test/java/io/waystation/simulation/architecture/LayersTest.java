@@ -37,6 +37,7 @@ class LayersTest {
     private static final String NAMESERVER = "nameserver";
     private static final String BROKER = "broker";
     private static final String CLIENT = "client";
+    private static final String JMS = "jms";
     private static final String CONTROLLER = "controller";
     private static final String PLUGINS = "plugins";
     private static final String RAFT_PLUGIN = "plugin replication-raft";
@@ -83,6 +84,8 @@ class LayersTest {
                     .definedBy("io.waystation.broker..")
                     .layer(CLIENT)
                     .definedBy("io.waystation.client..")
+                    .layer(JMS)
+                    .definedBy("io.waystation.jms..")
                     .layer(CONTROLLER)
                     .definedBy("io.waystation.controller..")
                     .layer(PLUGINS)
@@ -112,6 +115,8 @@ class LayersTest {
                     .whereLayer(BROKER)
                     .mayOnlyAccessLayers(SPI, WIRE)
                     .whereLayer(CLIENT)
+                    .mayOnlyAccessLayers(WIRE)
+                    .whereLayer(JMS)
                     .mayOnlyAccessLayers(WIRE)
                     .whereLayer(CONTROLLER)
                     .mayOnlyAccessLayers(SPI, RAFT)
