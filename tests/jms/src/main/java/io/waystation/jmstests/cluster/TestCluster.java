@@ -7,6 +7,10 @@ import io.waystation.drill.cluster.ReplicaStatus;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +38,7 @@ public final class TestCluster implements AutoCloseable {
     private final Path directory =
             Path.of("target", "clusters", UUID.randomUUID().toString()).toAbsolutePath();
     private final LocalCluster nodes;
+    private final String password = UUID.randomUUID().toString();
     private boolean isClosed;
 
     /** Starts the nodes and waits until all replicas are in sync. */
@@ -75,7 +80,31 @@ public final class TestCluster implements AutoCloseable {
         return nodes.awaitMasters(LIMIT).master(GROUP).orElseThrow();
     }
 
-    /** Runs {@code bin/waystation} against the first node and returns its output. */
+    /** Creates the console account that {@link #command} uses. */
+    public void createAdministrator() throws IOException, InterruptedException {
+        String code = Files.readString(directory.resolve("n1/data/setup-code")).strip();
+        String body =
+                "{\"code\": \"%s\", \"name\": \"admin\", \"password\": \"%s\"}"
+                        .formatted(code, password);
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(consoleUrl() + "/api/v1/set-up"))
+                        .POST(HttpRequest.BodyPublishers.ofString(body))
+                        .build();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            HttpResponse<String> response =
+                    client.send(request, HttpResponse.BodyHandlers.ofString());
+            if (response.statusCode() >= 300) {
+                throw new AssertionError("Setup failed: " + response.body());
+            }
+        }
+    }
+
+    private String consoleUrl() throws IOException {
+        return Files.readString(directory.resolve("n1/log/output.log"))
+                .replaceFirst("(?s).*READY [^\\n]*console=(\\S+).*", "$1");
+    }
+
+    /** Runs {@code bin/waystation} as the administrator and returns its output. */
     public String command(String... arguments) throws IOException, InterruptedException {
         return commandOn(nodes.plan().nodeNames().getFirst(), arguments);
     }
@@ -85,7 +114,7 @@ public final class TestCluster implements AutoCloseable {
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(PROGRAM.toString()));
         command.addAll(List.of(arguments));
-        command.add("--home=" + directory.resolve(node));
+        command.addAll(List.of("--console", consoleUrl(), "--user", "admin"));
         return run(command);
     }
 
@@ -97,6 +126,7 @@ public final class TestCluster implements AutoCloseable {
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("WAYSTATION_PASSWORD", password);
         Process process = builder.start();
         try {
             if (!process.waitFor(LIMIT) || process.exitValue() != 0) {

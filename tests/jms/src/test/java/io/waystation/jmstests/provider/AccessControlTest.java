@@ -28,6 +28,7 @@ class AccessControlTest extends JmsFixture {
     @Test
     void connectionsHaveThePermissionsOfTheirClientUser(@TempDir Path directory) throws Exception {
         TestCluster cluster = closeLater(new TestCluster(1, 1, ClusterPlan.SINGLE, true));
+        cluster.createAdministrator();
         Path keyFile = directory.resolve("keys");
         Files.writeString(
                 keyFile,
