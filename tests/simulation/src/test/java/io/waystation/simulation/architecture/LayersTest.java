@@ -49,6 +49,7 @@ class LayersTest {
     /** What decides what happens to messages: it has to run under the simulator. */
     private static final String[] DECIDING = {
         "io.waystation.broker.group..",
+        "io.waystation.broker.jms..",
         "io.waystation.controller",
         "io.waystation.controller.protocol..",
         "io.waystation.replication.."

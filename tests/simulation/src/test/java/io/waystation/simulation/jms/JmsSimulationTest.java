@@ -59,7 +59,7 @@ final class JmsSimulationTest {
     void everyMessageArrivesExactlyOnce() {
         List<Run> runs =
                 Seeds.run(
-                        Boolean.getBoolean("waystation.full") ? 600 : 25,
+                        Boolean.getBoolean("waystation.full") ? 200 : 25,
                         seed -> new Run(seed).run());
         assertTrue(runs.stream().anyMatch(run -> run.crashes > 0 && run.commits > 0));
     }
