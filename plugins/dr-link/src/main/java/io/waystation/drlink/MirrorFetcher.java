@@ -46,7 +46,8 @@ record MirrorFetcher(LinkContext context) {
             if (appending != null || read.records().isEmpty()) {
                 progressed.run();
             }
-            if (!read.records().isEmpty()) {
+            // After a switchover, a pending fetch can return this site's own new records.
+            if (!read.records().isEmpty() && context.status().role() == own.role()) {
                 appending = context.group().authority().append(after, read.records());
                 for (BatchRecord record : read.records()) {
                     after = after.after(record);
