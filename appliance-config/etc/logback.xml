@@ -46,6 +46,7 @@
   <logger name="com.hazelcast.osgi" level="ERROR"/>
   <logger name="com.hazelcast.cp.CPSubsystem" level="ERROR"/>
   <logger name="com.vaadin" level="WARN"/>
+  <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <logger name="org.apache.felix.scr" level="WARN"/>
 
   <root level="INFO">

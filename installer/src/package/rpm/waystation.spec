@@ -29,7 +29,7 @@ cp -al "%{staged}/." "%{buildroot}"
 %pre
 # A running node would load the new plugins into the old program.
 if [ "$1" -gt 1 ]; then
-  if [ -d /run/systemd/system ] && systemctl --quiet is-active waystation.service; then
+  if [ -d /run/systemd/system ] && systemctl is-active waystation.service | grep -qxE 'active|activating'; then
     touch /run/waystation.was-running
     systemctl stop waystation.service
   fi

@@ -25,8 +25,8 @@ final class FrameworkProperties {
         Map<String, Object> properties = new LinkedHashMap<>();
         properties.put(Constants.FRAMEWORK_STORAGE, home.container().toString());
         properties.put(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, systemPackages(build));
-        // LMDB's binding reaches these without importing them.
-        properties.put(Constants.FRAMEWORK_BOOTDELEGATION, "sun.misc,sun.nio.ch");
+        // LMDB's binding and Hazelcast (jdk.net) reach these without importing them.
+        properties.put(Constants.FRAMEWORK_BOOTDELEGATION, "sun.misc,sun.nio.ch,jdk.net");
         properties.put(
                 Constants.FRAMEWORK_BEGINNING_STARTLEVEL, Integer.toString(StartLevels.CONTAINER));
         properties.put("felix.log.logger", new FrameworkLog());

@@ -83,8 +83,10 @@ final class DebianContainer {
     }
 
     /** Killing the init process ends every process in the container. */
-    void kill() {
+    void kill() throws IOException, InterruptedException {
         nspawn.children().forEach(ProcessHandle::destroyForcibly);
-        nspawn.onExit().join();
+        nspawn.waitFor();
+        // JUnit would warn of every absolute link in it.
+        Shell.HOST.run("rm -rf --one-file-system \"$1\"", root);
     }
 }

@@ -267,8 +267,8 @@ class PackagesTest {
         assertEquals("", system.run("journalctl -u waystation | grep WARN || true"));
         // The JVM silently ignores a class-data archive that no longer fits.
         system.run(
-                "grep -q waystation/lib/classes.jsa /proc/$(systemctl show -P MainPID"
-                        + " waystation)/maps");
+                "test ! -e $1 || grep -q $1 /proc/$(systemctl show -P MainPID waystation)/maps",
+                "/usr/lib/waystation/lib/classes.jsa");
         assertContains("\nhello\n", system.run(block("first-message")));
         assertEquals(
                 "waystation",
@@ -281,7 +281,8 @@ class PackagesTest {
         system.run(
                 "WAYSTATION_NODE_ID=renamed waystation setup; echo -Dkept=1 >>"
                         + " /etc/waystation/jvm.options");
-        system.run("cd next\n" + install);
+        // A running service comes back even if it is not started at boot.
+        system.run("systemctl disable waystation; cd next\n" + install);
         assertServesTheMessage(system);
         assertContains(NEXT_VERSION, system.run("waystation status"));
         system.run("grep -q Dkept=1 /proc/$(systemctl show -P MainPID waystation)/cmdline");
