@@ -82,7 +82,12 @@ public final class TestCluster implements AutoCloseable {
 
     /** Creates the console account that {@link #command} uses. */
     public void createAdministrator() throws IOException, InterruptedException {
-        String code = Files.readString(directory.resolve("n1/data/setup-code")).strip();
+        Path codeFile = directory.resolve("n1/data/setup-code");
+        // The console starts after the broker is ready. The test's timeout bounds this wait.
+        while (!Files.exists(codeFile)) {
+            Thread.sleep(50);
+        }
+        String code = Files.readString(codeFile).strip();
         String body =
                 "{\"code\": \"%s\", \"name\": \"admin\", \"password\": \"%s\"}"
                         .formatted(code, password);

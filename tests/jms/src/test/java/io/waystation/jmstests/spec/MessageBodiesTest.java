@@ -176,6 +176,7 @@ class MessageBodiesTest extends SpecFixture {
         map.setChar("c", 'c');
         assertEquals(Map.of("c", 'c'), roundTrip(map).getBody(Map.class));
         assertFalse(map.isBodyAssignableTo(String.class));
+        referenceDiffers("does not return null for a message or map without a body");
         assertNull(session.createMessage().getBody(String.class));
         StreamMessage stream = session.createStreamMessage();
         stream.writeInt(1);
@@ -185,7 +186,7 @@ class MessageBodiesTest extends SpecFixture {
                 () -> map.getBody(String.class),
                 () -> stream.getBody(Object.class),
                 () -> session.createTextMessage("a").getBody(Integer.class));
-        referenceDiffers("treats an empty map as a body");
+
         assertNull(session.createMapMessage().getBody(Boolean.class));
     }
 
