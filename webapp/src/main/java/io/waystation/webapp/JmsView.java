@@ -55,7 +55,7 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
         configureSubscriptions();
         configureTransactions();
         tabs.setSizeFull();
-        add(tabs);
+        add(tabs, new JmsClientLinks());
     }
 
     @Override

@@ -130,6 +130,8 @@ final class JmsConsoleTest {
     void managesAQueue() {
         send("a-source", "<b>hello</b>");
         browser.go("/jms");
+        browser.seeText("#jms-clients", "waystation-jms-javax-");
+        assertEquals("PK", browser.download("#jms-clients a").substring(0, 2));
         submit("#jms-create-queue", "#name", "a-target");
         browser.clickCell("#destinations", "a-source");
         browser.click("#jms-browse");
