@@ -111,15 +111,20 @@ public final class TestCluster implements AutoCloseable {
 
     /** Runs {@code bin/waystation} as the administrator and returns its output. */
     public String command(String... arguments) throws IOException, InterruptedException {
-        return commandOn(nodes.plan().nodeNames().getFirst(), arguments);
+        return waystation(arguments, "--console", consoleUrl(), "--user", "admin");
     }
 
-    /** Runs {@code bin/waystation} against a node and returns its output. */
+    /** Runs {@code bin/waystation} as a node's local operator and returns its output. */
     public String commandOn(String node, String... arguments)
+            throws IOException, InterruptedException {
+        return waystation(arguments, "--home=" + directory.resolve(node));
+    }
+
+    private String waystation(String[] arguments, String... target)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(PROGRAM.toString()));
         command.addAll(List.of(arguments));
-        command.addAll(List.of("--console", consoleUrl(), "--user", "admin"));
+        command.addAll(List.of(target));
         return run(command);
     }
 

@@ -30,12 +30,12 @@ class SiteFailoverTest {
                 JMSContext context = new WaystationConnectionFactory(sites.url()).createContext()) {
             Queue queue = context.createQueue("orders");
             context.createProducer().send(queue, "mirrored");
-            sites.command("dr", "switchover", "--to=b", "--yes");
+            sites.commandOn("a1", "dr", "switchover", "--to=b", "--yes");
             sites.nodes().kill("a1");
             context.createProducer().send(queue, "lost");
             sites.nodes().kill("b1");
             sites.nodes().restart("a1", TestCluster.LIMIT);
-            sites.command("dr", "failover", "--to=a", "--yes");
+            sites.commandOn("a1", "dr", "failover", "--to=a", "--yes");
             context.createProducer().send(queue, "later");
 
             JMSConsumer consumer = context.createConsumer(queue);
