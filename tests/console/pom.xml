@@ -41,6 +41,12 @@
     <!-- The actions that there are, and nothing that they need to be carried out. -->
     <dependency>
       <groupId>io.waystation</groupId>
+      <artifactId>waystation-store-lmdb</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
       <artifactId>waystation-management</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

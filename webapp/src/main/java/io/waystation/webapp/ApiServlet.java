@@ -19,6 +19,7 @@ import io.waystation.management.Topic;
 import io.waystation.webapp.api.JmsApi;
 import io.waystation.webapp.api.JsonBody;
 import io.waystation.webapp.api.NodeSetupApi;
+import io.waystation.webapp.api.RetentionApi;
 import io.waystation.webapp.api.SitesApi;
 
 import jakarta.servlet.http.HttpServlet;
@@ -148,6 +149,11 @@ final class ApiServlet extends HttpServlet {
                     operator(request)
                             .brokerGroups()
                             .removeReplica(name, body(request).text("node"));
+            case "GET broker-groups/{name}/retention" -> operator(request).retention().status(name);
+            case "POST broker-groups/{name}/retention/release" ->
+                    RetentionApi.release(operator(request), name, body(request));
+            case "POST broker-groups/{name}/retention/resume" ->
+                    RetentionApi.resume(operator(request), name, body(request));
             case "GET configuration" -> operator(request).configuration().state();
             case "GET configuration/{name}" ->
                     ConfigurationApi.get(operator(request).configuration(), name);

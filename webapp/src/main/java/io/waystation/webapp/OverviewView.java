@@ -1,11 +1,13 @@
 package io.waystation.webapp;
 
+import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.Action;
 import io.waystation.management.Alarm;
 import io.waystation.management.BrokerGroup;
 import io.waystation.management.ClusterStatus;
@@ -13,9 +15,12 @@ import io.waystation.management.ClusterStatus.Group;
 import io.waystation.management.Management;
 import io.waystation.management.Node;
 import io.waystation.management.Operator;
+import io.waystation.management.RetentionActions;
+import io.waystation.management.RetentionReport;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The cluster as it is now; the node pushes what changes. */
@@ -88,6 +93,55 @@ public final class OverviewView extends LiveView<OverviewView.Seen> {
                 .setHeader(getTranslation("overview.disk"));
     }
 
+    private Optional<Button> remedy(Alarm alarm) {
+        String group = alarm.of().split("@", 2)[0];
+        return switch (alarm.kind()) {
+            case DISK_PRESSURE ->
+                    offer(Action.RELEASE_SPACE, "release-space", () -> releaseSpace(group));
+            case RETENTION_PAUSED ->
+                    offer(
+                            Action.RESUME_RETENTION,
+                            "resume-retention",
+                            () -> resumeRetention(group));
+            default -> Optional.empty();
+        };
+    }
+
+    private Optional<Button> offer(Action action, String id, Runnable pressed) {
+        return operator().may(action) ? Optional.of(button(id, pressed)) : Optional.empty();
+    }
+
+    private void releaseSpace(String group) {
+        RetentionActions retention = operator().retention();
+        RetentionReport preview = retention.status(group);
+        confirm(
+                getTranslation("retention.release", group),
+                getTranslation(
+                        "retention.release.effect",
+                        preview.releaseBytes() >> 20,
+                        preview.releaseUnread(),
+                        preview.releaseBacklogs()),
+                () ->
+                        inBackground(
+                                () -> retention.release(group, preview.releasePosition()),
+                                getTranslation("retention.released")));
+    }
+
+    private void resumeRetention(String group) {
+        RetentionActions retention = operator().retention();
+        RetentionReport preview = retention.status(group);
+        confirm(
+                getTranslation("retention.resume", group),
+                getTranslation(
+                        "retention.resume.effect",
+                        preview.resumeUnread(),
+                        preview.resumeBacklogs()),
+                () ->
+                        inBackground(
+                                () -> retention.resume(group),
+                                getTranslation("retention.resumed")));
+    }
+
     private static String slaves(Group group) {
         return group.replicas().entrySet().stream()
                 .filter(replica -> replica.getKey() != 0)
@@ -111,7 +165,7 @@ public final class OverviewView extends LiveView<OverviewView.Seen> {
     @Override
     void show(Seen seen) {
         ClusterStatus status = seen.status();
-        alarms.show(seen.alarms());
+        alarms.show(seen.alarms(), this::remedy);
         picture.show(seen.nodes(), seen.groups());
         Management management = SignedIn.management();
         node.setText(management.nodeId() + " · " + management.zone());

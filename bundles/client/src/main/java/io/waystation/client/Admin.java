@@ -4,6 +4,7 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.Serialization;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.BrokerData;
 import io.waystation.wire.body.ClientConnection;
 import io.waystation.wire.body.ClusterInfo;
@@ -92,6 +93,17 @@ public final class Admin {
      */
     public Map<String, String> clients(String address) {
         return runtime(address, request(RequestCode.GET_BROKER_RUNTIME_INFO).add("clients", true));
+    }
+
+    /**
+     * Sends a retention command to a master and returns its retention status. Waystation only.
+     *
+     * @param action {@code status}, {@code release} or {@code resume}
+     * @param position for {@code release}: the {@code releasePosition} of an earlier status
+     */
+    public Map<String, String> controlRetention(String address, String action, long position) {
+        RemotingCommand request = request(WaystationRequestCode.CONTROL_RETENTION);
+        return runtime(address, request.add("action", action).add("position", position));
     }
 
     private Map<String, String> runtime(String address, RemotingCommand request) {

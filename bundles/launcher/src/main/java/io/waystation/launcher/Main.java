@@ -42,6 +42,7 @@ import java.util.Objects;
             ConfigCommand.class,
             NodeCommand.class,
             VoterCommand.class,
+            RetentionCommand.class,
             UpgradeCommand.class,
             ClientUserCommand.class,
             BackupCommand.class,

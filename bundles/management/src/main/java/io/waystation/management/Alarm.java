@@ -50,6 +50,16 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         REPLICA_DIVERGED,
         /** A replica has raised an alarm whose kind is not listed here; the subject names it. */
         REPLICA,
+        /** A replica's disk has reached its reserve; a master refuses sends. */
+        DISK_FULL,
+        /** Unread messages were deleted within the last hour. */
+        UNREAD_DELETED,
+        /** Unread messages or another feature hold space that the master's disk needs. */
+        DISK_PRESSURE,
+        /** Unread messages are close to the age or size limit. */
+        UNREAD_EXPIRING,
+        /** Age retention is paused after a clock jump or long downtime. */
+        RETENTION_PAUSED,
         /** A node's disk is almost full. */
         DISK,
         /** A consumer group has much left to consume. */

@@ -191,6 +191,10 @@ public final class Operator {
         return history;
     }
 
+    public RetentionActions retention() {
+        return new RetentionActions(this, cluster);
+    }
+
     public Alarms alarms() {
         return alarms;
     }

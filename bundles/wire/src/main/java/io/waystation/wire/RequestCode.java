@@ -192,9 +192,6 @@ public final class RequestCode {
     public static final int TRIGGER_LITE_DISPATCH = 200079;
     public static final int BATCH_ACK_MESSAGE = 200151;
 
-    /** Waystation only: shows retention, releases disk space, or resumes age retention. */
-    public static final int CONTROL_RETENTION = 91600;
-
     private static final Map<Integer, String> NAMES = names(RequestCode.class);
 
     private RequestCode() {}

@@ -3,6 +3,7 @@ package io.waystation.broker.client;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.net.RemotingChannel;
@@ -141,7 +142,7 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, RequestCode.CLEAN_UNUSED_TOPIC ->
                     // The store leaves nothing of the kind behind.
                     channel.respond(request.response(ResponseCode.SUCCESS));
-            case RequestCode.CONTROL_RETENTION -> retention.handle(channel, request);
+            case WaystationRequestCode.CONTROL_RETENTION -> retention.handle(channel, request);
             case RequestCode.DELETE_EXPIRED_COMMITLOG -> runtime.trim(channel, request);
             case RequestCode.INVOKE_BROKER_TO_RESET_OFFSET -> moves.reset(channel, request);
             case RequestCode.CLONE_GROUP_OFFSET -> moves.copy(channel, request);

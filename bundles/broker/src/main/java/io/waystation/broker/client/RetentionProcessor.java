@@ -7,6 +7,7 @@ import io.waystation.broker.group.RetentionControl;
 import io.waystation.broker.group.retention.RetentionStatus;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.TextTable;
 import io.waystation.wire.net.RemotingChannel;
@@ -14,7 +15,7 @@ import io.waystation.wire.net.RemotingChannel;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Handles {@link RequestCode#CONTROL_RETENTION}. Thread-safe. */
+/** Handles {@link WaystationRequestCode#CONTROL_RETENTION}. Thread-safe. */
 final class RetentionProcessor {
     private final RetentionControl control;
 

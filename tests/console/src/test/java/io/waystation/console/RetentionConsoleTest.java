@@ -1,0 +1,134 @@
+package io.waystation.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.Waystation;
+import io.waystation.management.Action;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogBounds;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.store.lmdb.LmdbGroupStoreProvider;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** A broker's retention alarms and their remedies, in the console, the API and the command line. */
+@Tag("full")
+final class RetentionConsoleTest {
+    @Test
+    @CarriesOut(
+            view = "Overview",
+            value = {Action.RELEASE_SPACE, Action.RESUME_RETENTION})
+    void alarmsOfferToResumeRetentionAndToReleaseSpace(TestInfo test) throws Exception {
+        Browser.assumeInstalled();
+        // Any disk is near this limit, and these few messages cannot bring it back below.
+        try (ConsoleNode node =
+                        ConsoleNode.start(
+                                "broker.retention.diskPercent=1",
+                                "store.segment.bytes=1048576",
+                                "store.lmdb.bytes=65536");
+                Browser browser = Browser.open(node.url(), "en-US")) {
+            String group = node.brokerGroup();
+            sendBacklog(node);
+            node.restart(() -> recordLastRunFourDaysAgo(node));
+            ConsoleNode.setUp(browser, node.home());
+            browser.go("/");
+            browser.seeText("#alarms", "is paused for 24 h");
+            browser.seeText("#alarms", "in topic backlog (no consumer group)");
+            browser.picture("retention-alarms");
+            assertApiRejectsUnclearRequests(node);
+
+            assertTrue(
+                    node.ask("retention", "resume", group, "--dry-run")
+                                    .findValue("pauseLeftMs")
+                                    .asLong()
+                            > 0);
+            browser.click("#resume-retention");
+            browser.click("#confirm");
+            browser.seeGone("#resume-retention");
+            assertEquals(
+                    0,
+                    node.ask("retention", "resume", group, "--yes")
+                            .findValue("pauseLeftMs")
+                            .asLong());
+
+            long unread =
+                    node.ask("retention", "release", group, "--dry-run")
+                            .findValue("releaseUnread")
+                            .asLong();
+            browser.click("#release-space");
+            browser.click("#confirm");
+            browser.seeText("#alarms", "deleted " + unread + " unread messages");
+            assertEquals(
+                    unread,
+                    node.ask("retention", "show", group).findValue("unreadDeleted").asLong());
+            assertEquals(
+                    unread,
+                    node.ask("retention", "release", group, "--yes")
+                            .findValue("unreadDeleted")
+                            .asLong());
+            Records.check(test, List.of(node.home()));
+        }
+    }
+
+    private static void assertApiRejectsUnclearRequests(ConsoleNode node) throws Exception {
+        Api api = new Api(node.url());
+        assertEquals(200, api.signIn(ConsoleNode.ADMINISTRATOR, ConsoleNode.PASSWORD));
+        assertTrue(api.get("/alarms").contains("\"RETENTION_PAUSED\""));
+        String path = "/broker-groups/" + node.brokerGroup() + "/retention";
+        assertEquals(400, api.call("POST", path + "/release", "{}"));
+        assertEquals(400, api.call("POST", path + "/resume", "{\"dryRun\": true}"));
+        assertEquals(404, api.call("GET", "/broker-groups/unknown/retention", ""));
+    }
+
+    private static void sendBacklog(ConsoleNode node) {
+        try (Waystation client = Waystation.connect(ClientOptions.of(node.nameServer()));
+                Producer producer =
+                        client.producer(ProducerOptions.group("backlog").timeoutMs(60_000))) {
+            for (int i = 0; i < 40; i++) {
+                producer.send(Message.of("backlog", "x".repeat(100_000)));
+            }
+        }
+    }
+
+    /** Appends the checkpoint that a master would have written before four days of downtime. */
+    private static void recordLastRunFourDaysAgo(ConsoleNode node) {
+        Path directory = node.home().resolve("data/groups").resolve(node.brokerGroup());
+        try (GroupStore store =
+                new LmdbGroupStoreProvider(Map.of())
+                        .open(new GroupName(node.brokerGroup()), directory)) {
+            LogBounds end = store.log().bounds();
+            long nowMs = System.currentTimeMillis();
+            BatchBuilder batch = new BatchBuilder(1_024);
+            batch.begin(end.endPosition(), nowMs);
+            batch.beginEntry(EntryKind.RETENTION, 1, 4 * Long.BYTES)
+                    .putLong(nowMs - TimeUnit.DAYS.toMillis(4))
+                    .put(new byte[3 * Long.BYTES]);
+            batch.endEntry();
+            store.log()
+                    .append(
+                            List.of(
+                                    new LogFrame(
+                                            end.lastIndex() + 1,
+                                            end.lastTerm(),
+                                            FrameKind.RECORD,
+                                            batch.finish().bytes())),
+                            () -> {});
+        }
+    }
+}
