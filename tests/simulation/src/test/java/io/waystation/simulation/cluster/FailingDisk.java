@@ -69,7 +69,7 @@ final class FailingDisk implements GroupStoreProvider {
 
     private @Nullable Object call(
             Object whole, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
-        if (method.getName().equals("isSafeToReopen")) {
+        if (method.getName().equals("isSafeToReopen") && stepsLeft.get() == 0) {
             // The replica stays stopped until the test restarts it.
             return false;
         }
