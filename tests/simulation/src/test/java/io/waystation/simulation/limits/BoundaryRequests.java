@@ -148,7 +148,11 @@ final class BoundaryRequests {
                             "commitLogOffset",
                             position,
                             "tranStateTableOffset",
-                            position));
+                            position,
+                            "msgId",
+                            response.has("transactionId")
+                                    ? response.requiredText("transactionId")
+                                    : ""));
         } else if (request.code() == RequestCode.POP_MESSAGE) {
             StoredMessage first = messages(response).getFirst();
             long popTime = response.requiredLong("popTime");
