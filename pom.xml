@@ -389,7 +389,7 @@ Import-Package: org.jspecify.annotations;resolution:=optional,*
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xlint:all,-processing,-options,-serial,-classfile,-requires-automatic,-try,-this-escape</arg>
+                <arg>-Xlint:all,-processing,-options,-path,-serial,-classfile,-requires-automatic,-try,-this-escape</arg>
                 <arg>-Werror</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
