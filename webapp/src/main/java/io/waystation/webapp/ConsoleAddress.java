@@ -1,5 +1,7 @@
 package io.waystation.webapp;
 
+import io.waystation.webapp.tls.ServerKey;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;

@@ -1,6 +1,8 @@
 package io.waystation.webapp;
 
-import io.waystation.management.Management;
+import io.waystation.management.service.Management;
+import io.waystation.webapp.tls.SelfSignedCertificate;
+import io.waystation.webapp.tls.ServerKey;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -115,7 +117,7 @@ public final class ConsoleComponent {
     private static ServerKey key(Settings settings, ConsoleAddress address) {
         Path data = Path.of(settings.data_folder());
         if (settings.console_tls_keystore().isEmpty()) {
-            return OwnCertificate.in(
+            return SelfSignedCertificate.in(
                     data.resolve("console-tls"), settings.node_id(), address.hosts());
         }
         return ServerKey.read(

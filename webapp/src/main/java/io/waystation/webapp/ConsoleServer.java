@@ -10,8 +10,13 @@ import com.vaadin.flow.server.startup.LookupServletContainerInitializer;
 import com.vaadin.flow.server.startup.RouteRegistryInitializer;
 import com.vaadin.flow.server.startup.VaadinAppShellInitializer;
 
-import io.waystation.management.Management;
+import io.waystation.management.service.Management;
+import io.waystation.webapp.api.ApiServlet;
 import io.waystation.webapp.api.MonitoringServlet;
+import io.waystation.webapp.tls.ServerKey;
+import io.waystation.webapp.ui.AppShell;
+import io.waystation.webapp.ui.Texts;
+import io.waystation.webapp.ui.Ticker;
 
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.ServletContainerInitializer;
@@ -45,10 +50,10 @@ import java.util.concurrent.TimeUnit;
 import javax.management.JMException;
 
 /** The web server with the web application on it. */
-final class ConsoleServer {
+public final class ConsoleServer {
 
     /** Where views find {@link Management}. */
-    static final String MANAGEMENT = Management.class.getName();
+    public static final String MANAGEMENT = Management.class.getName();
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
     private static final int CONNECTIONS_MAX = 2_048;

@@ -5,6 +5,8 @@ import com.vaadin.flow.server.ServiceException;
 import com.vaadin.flow.server.VaadinServlet;
 import com.vaadin.flow.server.VaadinServletService;
 
+import io.waystation.webapp.ui.CurrentUser;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.URL;
@@ -32,7 +34,7 @@ final class ConsoleServlet extends VaadinServlet {
                     }
                 };
         service.init();
-        service.addSessionInitListener(SignedIn::returnIfPossible);
+        service.addSessionInitListener(CurrentUser::returnIfPossible);
         return service;
     }
 }

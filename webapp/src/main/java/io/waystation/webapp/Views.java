@@ -1,12 +1,39 @@
 package io.waystation.webapp;
 
+import io.waystation.webapp.ui.cluster.BrokerGroupsView;
+import io.waystation.webapp.ui.cluster.ConfigurationView;
+import io.waystation.webapp.ui.cluster.NodesView;
+import io.waystation.webapp.ui.cluster.PluginsView;
+import io.waystation.webapp.ui.cluster.ZonesView;
+import io.waystation.webapp.ui.data.BackupsView;
+import io.waystation.webapp.ui.data.QuarantineView;
+import io.waystation.webapp.ui.jms.JmsView;
+import io.waystation.webapp.ui.messaging.GroupsView;
+import io.waystation.webapp.ui.messaging.MessagesView;
+import io.waystation.webapp.ui.messaging.TopicsView;
+import io.waystation.webapp.ui.monitoring.ChartsView;
+import io.waystation.webapp.ui.monitoring.LogView;
+import io.waystation.webapp.ui.monitoring.OverviewView;
+import io.waystation.webapp.ui.monitoring.SettingsView;
+import io.waystation.webapp.ui.security.AccountView;
+import io.waystation.webapp.ui.security.ApiTokensView;
+import io.waystation.webapp.ui.security.AuditView;
+import io.waystation.webapp.ui.security.ClientUsersView;
+import io.waystation.webapp.ui.security.SessionsView;
+import io.waystation.webapp.ui.security.UsersView;
+import io.waystation.webapp.ui.setup.LoginView;
+import io.waystation.webapp.ui.setup.SetupView;
+import io.waystation.webapp.ui.setup.SetupWizardView;
+import io.waystation.webapp.ui.setup.WelcomeView;
+import io.waystation.webapp.ui.site.SitesView;
+
 /** All of them. */
 final class Views {
 
     static final Class<?>[] ROUTES = {
         LoginView.class,
         SetupView.class,
-        GuideView.class,
+        SetupWizardView.class,
         WelcomeView.class,
         OverviewView.class,
         ChartsView.class,

@@ -70,7 +70,10 @@ final class ArchitectureTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
-                            "io.waystation.broker.client..",
+                            "io.waystation.broker.acl..",
+                            "io.waystation.broker.filter..",
+                            "io.waystation.broker.node..",
+                            "io.waystation.broker.remoting..",
                             "io.waystation.broker.single..",
                             "io.waystation.wire..",
                             "io.netty..");
@@ -84,6 +87,9 @@ final class ArchitectureTest {
                     .dependOnClassesThat()
                     .resideInAnyPackage(
                             "io.waystation.broker.group..",
-                            "io.waystation.broker.client..",
+                            "io.waystation.broker.acl..",
+                            "io.waystation.broker.filter..",
+                            "io.waystation.broker.node..",
+                            "io.waystation.broker.remoting..",
                             "io.waystation.wire..");
 }

@@ -2,6 +2,42 @@ package io.waystation.launcher;
 
 import io.waystation.client.WaystationException;
 import io.waystation.drill.cluster.ClusterException;
+import io.waystation.launcher.cli.CompletionCommand;
+import io.waystation.launcher.cli.HelpCommand;
+import io.waystation.launcher.cli.admin.BackupCommand;
+import io.waystation.launcher.cli.admin.BrokerGroupCommand;
+import io.waystation.launcher.cli.admin.ClientUserCommand;
+import io.waystation.launcher.cli.admin.ConfigCommand;
+import io.waystation.launcher.cli.admin.DrCommand;
+import io.waystation.launcher.cli.admin.GroupCommand;
+import io.waystation.launcher.cli.admin.JmsCommands;
+import io.waystation.launcher.cli.admin.MessageCommand;
+import io.waystation.launcher.cli.admin.NodeCommand;
+import io.waystation.launcher.cli.admin.QuarantineCommand;
+import io.waystation.launcher.cli.admin.ReceiveCommand;
+import io.waystation.launcher.cli.admin.RetentionCommand;
+import io.waystation.launcher.cli.admin.SendCommand;
+import io.waystation.launcher.cli.admin.TokenCommand;
+import io.waystation.launcher.cli.admin.TopicCommand;
+import io.waystation.launcher.cli.admin.UpgradeCommand;
+import io.waystation.launcher.cli.admin.VoterCommand;
+import io.waystation.launcher.cli.node.DrillCommand;
+import io.waystation.launcher.cli.node.LocalClusterCommand;
+import io.waystation.launcher.cli.node.RunCommand;
+import io.waystation.launcher.cli.node.SetupCodeCommand;
+import io.waystation.launcher.cli.node.StartCommand;
+import io.waystation.launcher.cli.node.StatusCommand;
+import io.waystation.launcher.cli.node.StopCommand;
+import io.waystation.launcher.cli.node.SupportBundleCommand;
+import io.waystation.launcher.cli.node.VersionCommand;
+import io.waystation.launcher.cli.setup.JoinCommand;
+import io.waystation.launcher.cli.setup.SetupCommand;
+import io.waystation.launcher.home.AlreadyRunningException;
+import io.waystation.launcher.home.ConfigurationException;
+import io.waystation.launcher.home.ExitCode;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.Installation;
+import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.launcher.text.ControlCharacters;
 import io.waystation.launcher.text.Terminal;
@@ -167,7 +203,7 @@ public final class Main implements Runnable {
     }
 
     /** The home that this command line means. */
-    Home home(Installation installation) {
+    public Home home(Installation installation) {
         Path chosen = home;
         if (chosen == null) {
             String variable = System.getenv(HOME_VARIABLE);
@@ -180,7 +216,7 @@ public final class Main implements Runnable {
     }
 
     /** Returns whether the output goes to a pipe or file, which gets message bodies unchanged. */
-    boolean isPiped() {
+    public boolean isPiped() {
         return usesStandardOutput && !Terminal.isAttached();
     }
 }

@@ -13,8 +13,8 @@
  *
  * <h2>2. Settings</h2>
  *
- * {@link DeclaredSettings} declares each setting with its type, default, help text and the component that gets it.
- * Before level 20 starts, the launcher writes them into ConfigurationAdmin, one configuration for each {@link
+ * {@code DeclaredSettings} declares each setting with its type, default, help text and the component that gets it.
+ * Before level 20 starts, the launcher writes them into ConfigurationAdmin, one configuration for each {@code
  * ComponentPid}, property names as in the file and values typed (a port or whole number is an {@code Integer} or {@code
  * Long}, a list a {@code String[]}, the rest {@code String} or {@code Boolean}). A component asks for them:
  *
@@ -65,7 +65,7 @@
  * code 1. Before the roles start it has itself tried whether their ports are free.
  *
  * <p>A stop ({@code SIGTERM}, {@code SIGINT}) lowers the start level to 0, so components are deactivated in reverse
- * order; what is not done after {@link Node#STOP_LIMIT} is named and the JVM ends with exit code 1.
+ * order; what is not done after {@code Node.STOP_LIMIT} is named and the JVM ends with exit code 1.
  *
  * <h2>5. What a bundle can ask for</h2>
  *
@@ -74,10 +74,10 @@
  * <ul>
  *   <li>{@code restart}, a {@code java.lang.Runnable}, stops the node in the same way and runs the same command again, with
  *       a new JVM in the same process: whoever has started that sees another READY line, and no end
- *   <li>{@code settings}, a {@code java.util.function.UnaryOperator} of maps, is {@link SettingsEditor}
+ *   <li>{@code settings}, a {@code java.util.function.UnaryOperator} of maps, is {@code SettingsEditor}
  * </ul>
  *
- * And a file: {@code data/restore}, for {@link PendingRestore}.
+ * And a file: {@code data/restore}, for {@code PendingRestore}.
  */
 @NullMarked
 package io.waystation.launcher;

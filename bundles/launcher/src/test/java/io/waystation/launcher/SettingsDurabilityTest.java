@@ -2,6 +2,9 @@ package io.waystation.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.launcher.config.SettingsEditor;
+import io.waystation.launcher.home.Home;
+
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;

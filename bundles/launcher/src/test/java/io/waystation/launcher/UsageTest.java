@@ -3,6 +3,9 @@ package io.waystation.launcher;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.launcher.cli.HelpCommand;
+import io.waystation.launcher.home.Build;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -33,7 +33,7 @@ public final class ManagementException extends RuntimeException {
         this(reason, message, null);
     }
 
-    ManagementException(Reason reason, String message, @Nullable Throwable cause) {
+    public ManagementException(Reason reason, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.reason = reason;
     }

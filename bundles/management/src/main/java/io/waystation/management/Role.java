@@ -9,7 +9,7 @@ public enum Role {
     /** Also says who may do what, and what code the nodes run. */
     ADMINISTRATOR;
 
-    boolean includes(Role least) {
+    public boolean includes(Role least) {
         return compareTo(least) >= 0;
     }
 }

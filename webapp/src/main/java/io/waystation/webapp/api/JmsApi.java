@@ -1,10 +1,10 @@
 package io.waystation.webapp.api;
 
-import io.waystation.management.JmsManagement;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.jms.DestinationKind;
 import io.waystation.management.jms.JmsDestination;
+import io.waystation.management.jms.JmsManagement;
 import io.waystation.management.jms.JmsTransaction;
 
 import jakarta.servlet.http.HttpServletRequest;

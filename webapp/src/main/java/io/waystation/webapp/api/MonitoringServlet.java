@@ -1,8 +1,8 @@
 package io.waystation.webapp.api;
 
 import io.waystation.management.ManagementException;
-import io.waystation.management.Monitoring;
-import io.waystation.management.Operator;
+import io.waystation.management.metrics.Monitoring;
+import io.waystation.management.service.Operator;
 
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;

@@ -1,7 +1,7 @@
 package io.waystation.webapp.api;
 
-import io.waystation.management.NodeChoice;
-import io.waystation.management.NodeSetup;
+import io.waystation.management.setup.NodeChoice;
+import io.waystation.management.setup.NodeSetup;
 
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.waystation.webapp.api;
 
-import io.waystation.management.Operator;
-import io.waystation.management.RetentionReport;
+import io.waystation.management.retention.RetentionReport;
+import io.waystation.management.service.Operator;
 
 /** The POST routes under {@code /broker-groups/{name}/retention}. Stateless. */
 public final class RetentionApi {

@@ -1,7 +1,7 @@
 package io.waystation.webapp.api;
 
 import io.waystation.management.ManagementException;
-import io.waystation.management.Sites;
+import io.waystation.management.site.Sites;
 
 /** The disaster-recovery procedures of the HTTP API. */
 public final class SitesApi {

@@ -1,4 +1,6 @@
-/** The metrics that a node exposes to Prometheus. */
+/** Metrics, their history, and diagnostics of a node. */
+@org.osgi.annotation.bundle.Export
+@org.osgi.annotation.versioning.Version("0.1.0")
 @NullMarked
 package io.waystation.management.metrics;
 

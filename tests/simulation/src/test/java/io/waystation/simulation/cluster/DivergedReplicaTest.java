@@ -2,7 +2,7 @@ package io.waystation.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.broker.client.Broker;
+import io.waystation.broker.node.Broker;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchBuilder;

@@ -1,11 +1,11 @@
 package io.waystation.simulation.cluster;
 
-import io.waystation.broker.client.BrokerOptions;
-import io.waystation.broker.client.HostedGroup;
-import io.waystation.broker.client.NodeServices;
-import io.waystation.broker.client.NodeThreads;
 import io.waystation.broker.group.GroupSetup;
 import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.broker.node.HostedGroup;
+import io.waystation.broker.node.NodeServices;
+import io.waystation.broker.node.NodeThreads;
+import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineFolder;
 import io.waystation.broker.single.SingleReplicationStrategy;
 import io.waystation.drlink.DrLink;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.client.Broker;
 import io.waystation.broker.group.GroupSetup;
 import io.waystation.broker.group.GroupStatus.Role;
+import io.waystation.broker.node.Broker;
 import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.raft.engine.SofaRaftGroups;
 import io.waystation.replication.masterslave.AsyncStrategy;

@@ -2,14 +2,14 @@ package io.waystation.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.waystation.broker.client.Broker;
-import io.waystation.broker.client.BrokerOptions;
-import io.waystation.broker.client.HostedGroup;
-import io.waystation.broker.client.NodeServices;
-import io.waystation.broker.client.NodeThreads;
 import io.waystation.broker.group.GroupSetup;
 import io.waystation.broker.group.GroupStatus;
 import io.waystation.broker.group.GroupStatus.Role;
+import io.waystation.broker.node.Broker;
+import io.waystation.broker.node.HostedGroup;
+import io.waystation.broker.node.NodeServices;
+import io.waystation.broker.node.NodeThreads;
+import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineFolder;
 import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.nameserver.LocalNameServer;

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
-import io.waystation.broker.client.NodeThreads;
+import io.waystation.broker.node.NodeThreads;
 import io.waystation.wire.FrameCodec;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;

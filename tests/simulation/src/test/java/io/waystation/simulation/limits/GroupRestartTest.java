@@ -3,9 +3,9 @@ package io.waystation.simulation.limits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.client.HostedGroup;
-import io.waystation.broker.client.NodeServices;
-import io.waystation.broker.client.NodeThreads;
+import io.waystation.broker.node.HostedGroup;
+import io.waystation.broker.node.NodeServices;
+import io.waystation.broker.node.NodeThreads;
 import io.waystation.broker.single.SingleReplicationStrategy;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.spi.access.AccessRules;

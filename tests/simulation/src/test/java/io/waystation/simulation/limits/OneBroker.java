@@ -3,12 +3,12 @@ package io.waystation.simulation.limits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.client.Broker;
-import io.waystation.broker.client.BrokerOptions;
-import io.waystation.broker.client.NodeServices;
-import io.waystation.broker.client.NodeThreads;
 import io.waystation.broker.group.GroupSetup;
 import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.node.Broker;
+import io.waystation.broker.node.NodeServices;
+import io.waystation.broker.node.NodeThreads;
+import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.single.SingleReplicationStrategy;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.spi.GroupName;

@@ -1,0 +1,73 @@
+package io.waystation.broker.acl;
+
+import io.waystation.broker.node.SiteFilter;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.spi.access.AccessRules;
+import io.waystation.spi.access.ClientAccess;
+import io.waystation.spi.access.ClientRights;
+import io.waystation.wire.Credentials;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.HeartbeatData;
+import io.waystation.wire.net.RemotingChannel;
+import io.waystation.wire.net.RequestHandler;
+
+/**
+ * Refuses what a client user may not do, while access control is on. While it is off, notes of
+ * those who send heartbeats whether they would be refused. On I/O threads.
+ */
+public final class AccessGate implements RequestHandler {
+    private final ClientAccess access;
+    private final SeenClients clients;
+    private final SiteFilter requests;
+
+    public AccessGate(ClientAccess access, SeenClients clients, SiteFilter requests) {
+        this.access = access;
+        this.clients = clients;
+        this.requests = requests;
+    }
+
+    @Override
+    public void handle(RemotingChannel channel, RemotingCommand request) {
+        AccessRules rules = access.rules();
+        if (!isLookedAt(rules, request)) {
+            requests.handle(channel, request);
+            return;
+        }
+        String accessKey = Credentials.accessKeyOf(request);
+        String refusal =
+                accessKey == null
+                        ? "the request has no access key"
+                        : refusal(rules, accessKey, request);
+        if (request.code() == RequestCode.HEART_BEAT) {
+            clients.heard(
+                    HeartbeatData.decode(request.bodyBytes()).clientId(),
+                    channel.remoteAddress(),
+                    accessKey == null ? "" : accessKey,
+                    refusal);
+        }
+        if (refusal.isEmpty() || !rules.isOn()) {
+            requests.handle(channel, request);
+        } else {
+            channel.respond(request.response(ResponseCode.NO_PERMISSION, refusal));
+        }
+    }
+
+    private static boolean isLookedAt(AccessRules rules, RemotingCommand request) {
+        return rules.isOn()
+                || (request.code() == RequestCode.HEART_BEAT && !rules.users().isEmpty());
+    }
+
+    /** Empty: there is nothing against it. */
+    private static String refusal(AccessRules rules, String accessKey, RemotingCommand request) {
+        ClientRights user = rules.users().get(accessKey);
+        if (user == null) {
+            return "there is no client user " + BrokerContext.shown(accessKey);
+        }
+        if (!new Credentials(accessKey, user.secretKey()).haveSigned(request)) {
+            return "the request is not signed with the secret key of client user " + accessKey;
+        }
+        return user.isAdministrator() ? "" : RequestPermissions.lacking(user, request);
+    }
+}

@@ -1,0 +1,79 @@
+package io.waystation.broker.filter;
+
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.message.MessageProperties;
+import io.waystation.wire.message.StoredMessage;
+
+import org.apache.rocketmq.filter.expression.BooleanExpression;
+import org.apache.rocketmq.filter.expression.EvaluationContext;
+import org.apache.rocketmq.filter.expression.MQFilterException;
+import org.apache.rocketmq.filter.parser.SelectorParser;
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+
+/**
+ * Passes messages whose properties fulfil an SQL92 expression, in RocketMQ's dialect. A message for
+ * which it cannot be decided does not pass. Immutable.
+ */
+final class SqlFilter implements MessageFilter {
+    private static final int CHARS_MAX = 16_384;
+
+    private final BooleanExpression expression;
+
+    private SqlFilter(BooleanExpression expression) {
+        this.expression = expression;
+    }
+
+    /**
+     * @throws WireException (23) when the expression cannot be understood
+     */
+    static SqlFilter of(String expression) {
+        if (expression.length() > CHARS_MAX) {
+            throw illegal("it has more than " + CHARS_MAX + " characters");
+        }
+        try {
+            return new SqlFilter(SelectorParser.parse(expression));
+        } catch (MQFilterException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw illegal(String.valueOf(cause.getMessage()).lines().findFirst().orElse(""));
+        }
+    }
+
+    private static WireException illegal(String why) {
+        return new WireException(
+                ResponseCode.SUBSCRIPTION_PARSE_FAILED, "the SQL92 expression is illegal: " + why);
+    }
+
+    @Override
+    public boolean test(int tagsHash) {
+        return true;
+    }
+
+    @Override
+    public boolean passes(ByteBuffer message) {
+        ByteBuffer properties =
+                new StoredMessage().wrap(message, message.position()).propertiesBytes();
+        try {
+            return Boolean.TRUE.equals(expression.evaluate(new Properties(properties)));
+        } catch (Exception e) {
+            // Its text says number, the message's property is none: what the parser's own throw.
+            return false;
+        }
+    }
+
+    /** A message's properties as the expression sees them: texts. */
+    private record Properties(ByteBuffer bytes) implements EvaluationContext {
+        @Override
+        public @Nullable Object get(String name) {
+            return MessageProperties.get(bytes, name);
+        }
+
+        @Override
+        public Map<String, Object> keyValues() {
+            return Map.of();
+        }
+    }
+}

@@ -1,0 +1,549 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.acl.AccessGate;
+import io.waystation.broker.acl.SeenClients;
+import io.waystation.broker.group.DiskUsage;
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.GroupEvents;
+import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.group.PopExpired;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.TransactionCheck;
+import io.waystation.broker.group.Trimmed;
+import io.waystation.broker.jms.JmsService;
+import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.broker.limits.SetAside;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.remoting.ReaderPool;
+import io.waystation.broker.remoting.admin.ReplicationProcessor;
+import io.waystation.broker.remoting.consume.PopProcessor;
+import io.waystation.broker.remoting.consume.PopRedelivery;
+import io.waystation.broker.remoting.consume.PullProcessor;
+import io.waystation.broker.remoting.jms.JmsHome;
+import io.waystation.broker.remoting.jms.JmsProcessor;
+import io.waystation.broker.remoting.produce.SendForwarder;
+import io.waystation.broker.remoting.produce.SendProcessor;
+import io.waystation.broker.remoting.produce.TransactionProcessor;
+import io.waystation.broker.remoting.resend.SendDeduplicator;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.broker.remoting.session.ZoneRule;
+import io.waystation.broker.replica.StoreCopies;
+import io.waystation.broker.site.OpenReplica;
+import io.waystation.broker.stats.Traffic;
+import io.waystation.broker.stats.ZoneTraffic;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.replication.ReplicaPorts;
+import io.waystation.spi.replication.ReplicationStrategy;
+import io.waystation.spi.store.BackupOrigin;
+import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupSummary;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.message.HostAddress;
+import io.waystation.wire.net.IoThreads;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One group on its port: store, engine, sessions and server put together. Made running; {@link
+ * #close} ends it. Methods may be called from any thread but an I/O thread.
+ */
+public final class Broker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
+    private static final int EXECUTOR_TASKS_MAX = 1 << 16;
+    private static final long STOP_LIMIT_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long PULL_TICK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long SLOW_TICK_NS = TimeUnit.SECONDS.toNanos(Traffic.TICK_S);
+
+    private final BrokerOptions options;
+    private final NodeClock clock;
+    private final BrokerPort port;
+    private final GroupStore store;
+    private final SerialExecutor executor;
+    private final SerialExecutor timers;
+    private final ReaderPool readers;
+    private final GroupEngine engine;
+    private final Sessions sessions;
+    private final SendDeduplicator resends;
+    private final SendForwarder forwarder;
+    private final Traffic traffic;
+    private final SeenClients clients;
+    private final PullProcessor pulls;
+    private final PopProcessor pops;
+    private final PopRedelivery redelivery;
+    private final TransactionProcessor transactions;
+    private final RoutePublisher routes;
+    private final JmsService jms;
+    private final JmsHome jmsHome;
+    private final AutomaticTopics automaticTopics;
+    private final GroupStrategies strategies;
+
+    /** Null when the group has one replica. */
+    private final @Nullable ReplicaHome home;
+
+    private final MastershipHandOver handOver;
+    private volatile @Nullable AccessGate requests;
+    private volatile @Nullable Runnable whenReady;
+
+    private final CompletableFuture<String> failure = new CompletableFuture<>();
+    private volatile boolean isStopping;
+
+    /**
+     * Opens the port and the store. Answers 14 until a strategy is {@linkplain #attach attached}.
+     *
+     * @throws WaystationException when the port is taken or the store cannot be opened; nothing
+     *     stays open
+     */
+    public Broker(BrokerOptions options, NodeServices node) {
+        this.options = options;
+        String name = "group-" + options.group();
+        NodeEnvironment environment = node.environment();
+        clock = environment.clock();
+        port = BrokerPort.open(options, node.threads().io(), this::handle);
+        GroupStore opened = null;
+        List<SerialExecutor> started = List.of();
+        try {
+            StoreCopies.settle(options.folder());
+            opened = node.stores().open(options.group(), options.folder());
+            HostAddress storeHost = port.storeHost();
+            store = opened;
+            executor = environment.executor(name, EXECUTOR_TASKS_MAX);
+            timers = environment.executor(name + "-timers", EXECUTOR_TASKS_MAX);
+            started = List.of(executor, timers);
+            readers = new ReaderPool(node.threads().readers());
+
+            engine = new GroupEngine(setup(storeHost), store, environment, executor, new Events());
+            engine.site().fence().configure(node.site());
+            routes = new RoutePublisher(node.routes(), options, port.endpoint(), engine);
+            ZoneRule zones =
+                    new ZoneRule(
+                            options.zone(), node.clientZones(), node.routes(), engine::isMaster);
+            sessions = new Sessions(engine, environment.clock(), zones);
+            traffic = new Traffic(environment.clock(), new ZoneTraffic(zones, engine.view()));
+            clients = new SeenClients(environment.clock());
+            BrokerContext context =
+                    new BrokerContext(
+                            options,
+                            engine,
+                            storeHost,
+                            environment.clock(),
+                            node.routes(),
+                            readers,
+                            traffic,
+                            clients);
+            pulls = new PullProcessor(context, sessions);
+            pops = new PopProcessor(context, sessions);
+            redelivery = new PopRedelivery(context);
+            automaticTopics = new AutomaticTopics(context, executor);
+            transactions = new TransactionProcessor(context, sessions);
+            resends = new SendDeduplicator(engine, storeHost, clock);
+            forwarder =
+                    new SendForwarder(
+                            options, node.routes(), engine, clock, timers, node.threads().io());
+            jms =
+                    new JmsService(
+                            engine,
+                            environment,
+                            executor,
+                            JmsHome.isInOtherGroup(options.group(), node.routes()));
+            jmsHome =
+                    new JmsHome(
+                            options.group(),
+                            options.clusterGroups(),
+                            node.routes(),
+                            jms::hasState,
+                            executor);
+            requests =
+                    new AccessGate(
+                            node.access(),
+                            clients,
+                            new SiteFilter(
+                                    engine.site().fence(),
+                                    new BrokerRequests(
+                                            context,
+                                            sessions,
+                                            new SendProcessor(
+                                                    context, sessions, resends, forwarder),
+                                            pulls,
+                                            pops,
+                                            transactions,
+                                            new ReplicationProcessor(context, timers),
+                                            new JmsProcessor(jms, jmsHome, node.access()))));
+            home =
+                    options.replicas().isAlone()
+                            ? null
+                            : new ReplicaHome(options, node, engine, store);
+            handOver = new MastershipHandOver(engine, clock, home);
+            strategies =
+                    new GroupStrategies(
+                            options.group(),
+                            options.strategy(),
+                            engine,
+                            executor,
+                            home == null ? strategy -> ReplicaPorts.ALONE : home::ports);
+            executor.execute(automaticTopics::look);
+            timers.schedule(PULL_TICK_NS, this::tickPulls);
+            timers.schedule(SLOW_TICK_NS, this::tickSlowly);
+        } catch (RuntimeException e) {
+            port.server().close();
+            started.forEach(SerialExecutor::close);
+            if (opened != null) {
+                opened.close();
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * A strategy is there from now on, in the place of one of the same name: takes part by it when
+     * it is the group's.
+     */
+    public void attach(ReplicationStrategy strategy) {
+        strategies.add(strategy);
+    }
+
+    /**
+     * Calls back once, on a thread of its own, when this replica has done its part so that the
+     * group can be written to: a group of one is, and one of several has a strategy here. To be set
+     * before a strategy is attached.
+     */
+    public void whenReady(Runnable callback) {
+        whenReady = callback;
+    }
+
+    /**
+     * Calls back once, on a thread of the group, when this replica's data is to be replaced: a copy
+     * of another's takes its place when this is closed and another broker made. To be set before a
+     * strategy is attached; without it no data is ever replaced.
+     */
+    public void whenRebuilt(Runnable callback) {
+        if (home != null) {
+            home.rebuilds().whenRebuilt(callback);
+        }
+    }
+
+    /**
+     * A strategy goes. When it is the group's another replica in sync becomes master, if there is
+     * one; here writing is refused until one comes, reading goes on. Blocks, for some seconds at
+     * most.
+     */
+    public void detach(ReplicationStrategy strategy) {
+        boolean isUsed = strategies.isUsed(strategy);
+        strategies.remove(strategy);
+        if (isUsed) {
+            handOver.finish();
+            engine.detach();
+        }
+    }
+
+    /** Whether a strategy writes the group's log. */
+    boolean uses(ReplicationStrategy strategy) {
+        return strategies.isUsed(strategy);
+    }
+
+    /**
+     * As master, asks that another replica in sync becomes it; {@link #detach} and {@link #close}
+     * wait for that. Until then this one serves: what clients send is taken here or there.
+     */
+    public void beginHandOver() {
+        handOver.begin();
+    }
+
+    OpenReplica replica() {
+        return new OpenReplica(engine, store, endpoint());
+    }
+
+    /** As {@link GroupStore#isSafeToReopen}. */
+    boolean isSafeToReopen() {
+        return store.isSafeToReopen();
+    }
+
+    /** Completes with the reason, on the group's executor, if the group stops after an error. */
+    CompletableFuture<String> failure() {
+        return failure;
+    }
+
+    public GroupStatus status() {
+        return engine.status();
+    }
+
+    /** As {@link GroupStore#backup}. */
+    public BackupSummary backup(Path folder, BackupProgress progress) {
+        BackupOrigin origin =
+                new BackupOrigin(
+                        options.node(), options.group(), strategies.name(), clock.wallMs());
+        return store.backup(folder, origin, progress);
+    }
+
+    /** {@code host:port} that clients are given, with the port that was really opened. */
+    public String endpoint() {
+        return port.endpoint();
+    }
+
+    /**
+     * Hands mastership over if it can, takes no more requests, answers what is under way, and
+     * closes the store: what was acknowledged is durable. Blocks, for some seconds at most.
+     */
+    @Override
+    public void close() {
+        handOver.finish();
+        isStopping = true;
+        port.server().stopAccepting();
+        CountDownLatch stopped = new CountDownLatch(1);
+        engine.stop(
+                () -> {
+                    routes.withdraw();
+                    stopped.countDown();
+                });
+        if (!await(stopped, STOP_LIMIT_NS)) {
+            LOG.error("Group {} did not stop in time", options.group());
+        }
+        if (home != null) {
+            home.close();
+        }
+        pulls.close();
+        pops.close();
+        forwarder.close();
+        timers.close();
+        port.server().close();
+        readers.close();
+        executor.close();
+        store.close();
+        if (home != null && !failure.isDone()) {
+            home.stoppedCleanly();
+        }
+        LOG.info("Broker of group {} is closed", options.group());
+    }
+
+    static boolean await(CountDownLatch done, long limitNs) {
+        try {
+            return done.await(limitNs, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private GroupSetup setup(HostAddress storeHost) {
+        return new GroupSetup(
+                options.group(),
+                options.node(),
+                options.members(),
+                options.replicas().forcesToDevice(),
+                options.cluster(),
+                BrokerContext.hostBytes(storeHost),
+                options.topics(),
+                options.retention(),
+                options.pending(),
+                this::diskUsage);
+    }
+
+    private DiskUsage diskUsage() {
+        try {
+            FileStore disk = Files.getFileStore(options.folder());
+            return DiskUsage.of(
+                    disk.getTotalSpace(), disk.getUnallocatedSpace(), disk.getUsableSpace());
+        } catch (IOException e) {
+            // The store will say so itself when it can no longer write.
+            return DiskUsage.UNLIMITED;
+        }
+    }
+
+    private void handle(RemotingChannel channel, RemotingCommand request) {
+        AccessGate ready = requests;
+        if (ready == null || isStopping) {
+            ClientCompatibility.fail(
+                    channel,
+                    request,
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    ready == null ? "the broker is starting" : "the broker is stopping");
+        } else {
+            ready.handle(channel, request);
+        }
+    }
+
+    private void tickPulls() {
+        sessions.lookAtZones();
+        pulls.expire();
+        pops.expire();
+        timers.schedule(PULL_TICK_NS, this::tickPulls);
+    }
+
+    private void tickSlowly() {
+        sessions.expire();
+        traffic.tick();
+        clients.expire();
+        timers.schedule(SLOW_TICK_NS, this::tickSlowly);
+    }
+
+    private void ready() {
+        Runnable callback = whenReady;
+        whenReady = null;
+        if (callback != null) {
+            timers.execute(callback);
+        }
+    }
+
+    /** What the engine tells, on the group's executor. */
+    private final class Events implements GroupEvents {
+        @Override
+        public void onMaster(Term term) {
+            LOG.info("Master of group {} in term {}", options.group(), term);
+            if (home != null) {
+                sessions.elected();
+                resends.elected();
+                home.serves(term);
+            }
+            jms.start();
+            jmsHome.start(term);
+            routes.master(term);
+            ready();
+        }
+
+        @Override
+        public void onSiteChange() {
+            routes.siteChanged();
+            if (engine.site().isStandby()) {
+                jmsHome.start(engine.status().term());
+                ready();
+            }
+        }
+
+        @Override
+        public void onNotMaster() {
+            LOG.info("No longer master of group {}", options.group());
+            routes.notMaster();
+            jmsHome.stop();
+            jms.stop();
+        }
+
+        @Override
+        public void onSlave(Term term) {
+            handOver.follows();
+            if (home != null) {
+                routes.slave(term);
+                ready();
+            }
+        }
+
+        @Override
+        public void onRebuild(NodeId from) {
+            if (home != null) {
+                home.rebuilds().rebuildLagging(from);
+            }
+        }
+
+        @Override
+        public void onAnswers(Runnable answers) {
+            IoThreads.together(answers);
+        }
+
+        @Override
+        public void onArrival(long queue) {
+            pulls.arrived(queue);
+        }
+
+        @Override
+        public void onPopExpired(PopExpired expired) {
+            redelivery.expired(expired);
+        }
+
+        @Override
+        public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> gone) {
+            automaticTopics.deleted(gone);
+            routes.topics(changed, gone);
+            gone.forEach(topic -> traffic.forget(topic.name()));
+        }
+
+        @Override
+        public boolean mayMake(String topic) {
+            return automaticTopics.mayBe(topic);
+        }
+
+        @Override
+        public boolean mayAsk(String producerGroup) {
+            return sessions.producer(producerGroup) != null;
+        }
+
+        @Override
+        public void onTransactionCheck(TransactionCheck check) {
+            transactions.ask(check);
+        }
+
+        @Override
+        public void onUnreadable(long position) {
+            engine.alarms().ofMaster().raise(SetAside.pendingMessage(position));
+        }
+
+        @Override
+        public void onTrimHeld(long keptBytes) {
+            LOG.warn(
+                    "Group {}: the log is not trimmed further, since the messages in it that still"
+                            + " wait would take more than broker.retention.pendingBytes; {} bytes"
+                            + " are kept for such",
+                    options.group(),
+                    keptBytes);
+        }
+
+        @Override
+        public void onTrimmed(Trimmed trimmed) {
+            LOG.info(
+                    "Group {}: {} bytes of the log are deleted, {}, because of {}",
+                    options.group(),
+                    trimmed.bytes(),
+                    trimmed.keptFromMs() < 0
+                            ? "all messages"
+                            : "messages from before " + Instant.ofEpochMilli(trimmed.keptFromMs()),
+                    trimmed.causes());
+        }
+
+        @Override
+        public @Nullable ReplicationStrategy strategy(String name) {
+            return strategies.find(name);
+        }
+
+        @Override
+        public boolean isThisReplica(String id) {
+            return home != null && home.isReplica(id);
+        }
+
+        @Override
+        public void onStrategy(String name) {
+            strategies.changed(name);
+        }
+
+        @Override
+        public void onFailure(WaystationException cause) {
+            failure.complete(String.valueOf(cause.getMessage()));
+            routes.withdraw();
+            LOG.error(
+                    "Group {} has stopped on this node: {}",
+                    options.group(),
+                    cause.getMessage(),
+                    cause);
+        }
+    }
+}

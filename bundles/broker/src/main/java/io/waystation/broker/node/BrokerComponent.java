@@ -1,0 +1,183 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.spi.access.ClientAccess;
+import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.mastership.MastershipProvider;
+import io.waystation.spi.replication.GroupQuarantines;
+import io.waystation.spi.replication.ReplicationStrategy;
+import io.waystation.spi.route.ClientNetworks;
+import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.site.SiteGroups;
+import io.waystation.spi.store.GroupBackups;
+import io.waystation.spi.store.GroupStoreProvider;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs the brokers of a node that has the role, one for each group of which it has a replica: takes
+ * their configuration, the store, the routes, the ways to the other nodes and to the controller,
+ * what clients may do, and whatever replication strategies come and go.
+ */
+@Component(
+        service = {},
+        immediate = true,
+        configurationPid = {"io.waystation.node", "io.waystation.store", "io.waystation.broker"},
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class BrokerComponent {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerComponent.class);
+
+    /** Of a node that waits for its first replica. */
+    private static final String NO_GROUP = "none";
+
+    private final NodeThreads threads = new NodeThreads();
+    private final NodeGroups groups;
+    private final BundleContext context;
+    private final ServiceRegistration<GroupBackups> backups;
+    private final ServiceRegistration<SiteGroups> sites;
+    private final ServiceRegistration<GroupQuarantines> quarantines;
+    private @Nullable ServiceRegistration<BrokerComponent> registration;
+    private @Nullable ServiceRegistration<BrokerComponent> problem;
+    private boolean isClosed;
+
+    /**
+     * @throws io.waystation.spi.WaystationException when a port or a store cannot be opened
+     */
+    @Activate
+    public BrokerComponent(
+            BrokerSettings settings,
+            BundleContext context,
+            @Reference GroupStoreProvider stores,
+            @Reference RouteRegistry registry,
+            @Reference NodeTransport transport,
+            @Reference MastershipProvider controllers,
+            @Reference ClientAccess access,
+            @Reference ClientNetworks networks) {
+        this.context = context;
+        NodeServices node =
+                new NodeServices(
+                        stores,
+                        registry,
+                        new ClientZones("", networks),
+                        access,
+                        transport,
+                        controllers,
+                        new ThreadEnvironment(
+                                (name, e) -> LOG.error("A task of {} failed", name, e),
+                                transport.features()),
+                        threads,
+                        site(settings));
+        try {
+            groups = new NodeGroups(new HostedGroups(settings), node, this::ready);
+        } catch (RuntimeException e) {
+            threads.close();
+            throw e;
+        }
+        SiteGroups replicas = () -> groups.all().stream().map(HostedGroup::site).toList();
+        sites = context.registerService(SiteGroups.class, replicas, null);
+        groups.onHealthChange(this::publishHealth);
+        backups = context.registerService(GroupBackups.class, new HostedBackups(groups), null);
+        quarantines =
+                context.registerService(
+                        GroupQuarantines.class, new HostedQuarantines(groups), null);
+    }
+
+    private static SiteSetup site(BrokerSettings settings) {
+        boolean hasPeer = settings.dr_nodes().length > 0;
+        return new SiteSetup(
+                settings.dr_site(),
+                hasPeer ? settings.dr_primary() : settings.dr_site(),
+                hasPeer,
+                settings.dr_startupWaitMs(),
+                settings.dr_witness().length > 0);
+    }
+
+    /** Says that all groups have done their part: what the launcher waits for. */
+    private synchronized void ready(List<String> endpoints) {
+        if (isClosed) {
+            return;
+        }
+        Map<String, Object> readiness =
+                Map.of(
+                        "waystation.role",
+                        "broker",
+                        "waystation.endpoint",
+                        endpoints.isEmpty() ? NO_GROUP : String.join(",", endpoints));
+        registration =
+                context.registerService(
+                        BrokerComponent.class, this, FrameworkUtil.asDictionary(readiness));
+    }
+
+    /** Publishes the stopped groups for {@code waystation status}. */
+    private synchronized void publishHealth() {
+        ServiceRegistration<BrokerComponent> previous = problem;
+        String stopped = String.join("; ", groups.stopped());
+        problem =
+                isClosed || stopped.isEmpty()
+                        ? null
+                        : context.registerService(
+                                BrokerComponent.class,
+                                this,
+                                FrameworkUtil.asDictionary(
+                                        Map.of("waystation.problem", "stopped " + stopped)));
+        if (previous != null) {
+            previous.unregister();
+        }
+    }
+
+    /** A strategy has come; those groups take it that have it. */
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            unbind = "unbindStrategy")
+    public void bindStrategy(ReplicationStrategy strategy) {
+        LOG.info("Replication strategy {} is there", strategy.name());
+        groups.attach(strategy);
+    }
+
+    /** A strategy goes; what is under way is answered with a retryable error. */
+    public void unbindStrategy(ReplicationStrategy strategy) {
+        // Where the whole node stops there is nothing to warn of.
+        boolean isStopping = context.getBundle(0).getState() == Bundle.STOPPING;
+        LOG.atLevel(isStopping ? Level.INFO : Level.WARN)
+                .log(
+                        "Replication strategy {} is gone: groups that have it take no writes",
+                        strategy.name());
+        groups.detach(strategy);
+    }
+
+    @Deactivate
+    public void close() {
+        sites.unregister();
+        backups.unregister();
+        quarantines.unregister();
+        synchronized (this) {
+            isClosed = true;
+            publishHealth();
+            if (registration != null) {
+                registration.unregister();
+            }
+        }
+        groups.close();
+        threads.close();
+    }
+}

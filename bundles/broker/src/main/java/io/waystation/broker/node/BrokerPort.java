@@ -1,0 +1,69 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.wire.message.HostAddress;
+import io.waystation.wire.net.IoThreads;
+import io.waystation.wire.net.RemotingOptions;
+import io.waystation.wire.net.RemotingServer;
+import io.waystation.wire.net.RequestHandler;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+
+/**
+ * The port of one group.
+ *
+ * @param advertisedHost under which clients reach it
+ */
+record BrokerPort(RemotingServer server, String advertisedHost) {
+    /** Above what flow control lets pulls queue, so that heartbeats and sends are still read. */
+    private static final int WRITE_HIGH_BYTES = 16 << 20;
+
+    /**
+     * Opens it.
+     *
+     * @throws WaystationException ({@code ERROR}) when it is taken
+     */
+    static BrokerPort open(BrokerOptions options, IoThreads threads, RequestHandler handler) {
+        try {
+            return new BrokerPort(
+                    RemotingServer.start(
+                            options.bind(),
+                            threads,
+                            handler,
+                            new RemotingOptions().writeHighBytes(WRITE_HIGH_BYTES)),
+                    options.advertisedHost());
+        } catch (IOException e) {
+            throw new WaystationException(
+                    Category.ERROR,
+                    "broker.port "
+                            + options.bind().getPort()
+                            + " on "
+                            + options.bind().getHostString()
+                            + " cannot be opened: "
+                            + (e.getCause() == null ? e : e.getCause()).getMessage(),
+                    e);
+        }
+    }
+
+    /** {@code host:port} that clients are given, with the port that was really opened. */
+    String endpoint() {
+        return advertisedHost + ":" + server.address().getPort();
+    }
+
+    /** The same as messages carry it. */
+    HostAddress storeHost() {
+        try {
+            return HostAddress.of(
+                    new InetSocketAddress(
+                            InetAddress.getByName(advertisedHost), server.address().getPort()));
+        } catch (UnknownHostException e) {
+            throw new WaystationException(
+                    Category.ERROR, "advertised.address " + advertisedHost + " has no address", e);
+        }
+    }
+}

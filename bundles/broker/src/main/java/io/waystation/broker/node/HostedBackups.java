@@ -1,0 +1,45 @@
+package io.waystation.broker.node;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupSummary;
+import io.waystation.spi.store.GroupBackups;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Backs up the groups of this node. */
+final class HostedBackups implements GroupBackups {
+    private final NodeGroups groups;
+
+    HostedBackups(NodeGroups groups) {
+        this.groups = groups;
+    }
+
+    @Override
+    public Map<GroupName, String> strategies() {
+        Map<GroupName, String> strategies = new TreeMap<>();
+        groups.all()
+                .forEach(
+                        group ->
+                                strategies.put(
+                                        group.options().group(), group.options().strategy()));
+        return strategies;
+    }
+
+    @Override
+    public BackupSummary backup(GroupName name, Path folder, BackupProgress progress) {
+        HostedGroup group = groups.find(name);
+        Check.input(group != null, "This node has no replica of group %s", name);
+        Broker broker = group == null ? null : group.broker();
+        if (broker == null) {
+            throw new WaystationException(
+                    Category.RETRY, "Group " + name + " is not open at the moment");
+        }
+        return broker.backup(folder, progress);
+    }
+}

@@ -1,0 +1,273 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.site.HostedSite;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.replication.ReplicationStrategy;
+import io.waystation.spi.site.SiteGroup;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * A group of this node through the lives of its broker: when the replica's data is replaced or the
+ * group has failed, the broker is closed and a new one opened on the same port. Methods may be
+ * called from any thread but an I/O thread.
+ */
+public final class HostedGroup implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
+    private static final long DELAY_S_MAX = 30;
+
+    /** After so long without a failure, the next restart is quick again. */
+    private static final long STABLE_NS = TimeUnit.MINUTES.toNanos(5);
+
+    private static final int TASKS_MAX = 16;
+
+    private final BrokerOptions options;
+    private final NodeServices node;
+    private final SerialExecutor executor;
+    private final HostedSite site;
+    private final Set<ReplicationStrategy> strategies = new LinkedHashSet<>();
+    private @Nullable Broker broker;
+    private boolean isClosed;
+    private final Consumer<String> whenReady;
+    private volatile Runnable healthListener = () -> {};
+    private volatile @Nullable String stopReason;
+
+    // Confined to the executor.
+    private long delayS;
+    private long failedNs;
+
+    /**
+     * Opens the group's broker.
+     *
+     * @param whenReady see {@link Broker#whenReady}; given where clients find it. Called for each
+     *     broker
+     * @throws io.waystation.spi.WaystationException as {@link Broker} does
+     */
+    public HostedGroup(BrokerOptions options, NodeServices node, Consumer<String> whenReady) {
+        this.options = options;
+        this.node = node;
+        this.whenReady = whenReady;
+        site =
+                new HostedSite(
+                        new HostedSite.Options(
+                                options.group(),
+                                options.members(),
+                                options.folder(),
+                                options.replicas().quarantineBytesMax()),
+                        node.stores(),
+                        node.environment().features(),
+                        new SeedHost());
+        if (site.isRetired()) {
+            LOG.warn(
+                    "Group {} stays closed until the DR link has finished seeding it",
+                    options.group());
+            whenReady.accept(
+                    options.group()
+                            + "@"
+                            + options.advertisedHost()
+                            + ":"
+                            + options.bind().getPort());
+        } else {
+            broker = open();
+        }
+        executor = node.environment().executor("group-" + options.group() + "-lives", TASKS_MAX);
+    }
+
+    /** Returns this replica as a DR link sees it. */
+    public SiteGroup site() {
+        return site;
+    }
+
+    /** Returns why the group is stopped on this node, or null if it runs. */
+    @Nullable String stopReason() {
+        return stopReason;
+    }
+
+    /** Sets who is notified, on any thread, when {@link #stopReason} changes. */
+    void onHealthChange(Runnable listener) {
+        healthListener = listener;
+    }
+
+    BrokerOptions options() {
+        return options;
+    }
+
+    /** Null while its data is replaced. */
+    public synchronized @Nullable Broker broker() {
+        return broker;
+    }
+
+    /** As {@link Broker#attach}. */
+    public synchronized void attach(ReplicationStrategy next) {
+        strategies.add(next);
+        if (broker != null) {
+            broker.attach(next);
+        }
+    }
+
+    /** As {@link Broker#beginHandOver}. */
+    public void beginHandOver() {
+        Broker now = broker();
+        if (now != null) {
+            now.beginHandOver();
+        }
+    }
+
+    /** As {@link Broker#uses}. */
+    boolean uses(ReplicationStrategy strategy) {
+        Broker now = broker();
+        return now != null && now.uses(strategy);
+    }
+
+    /** As {@link Broker#detach}. */
+    public synchronized void detach(ReplicationStrategy gone) {
+        strategies.remove(gone);
+        if (broker != null) {
+            broker.detach(gone);
+        }
+    }
+
+    /** As {@link Broker#close}; also waits for data that is being replaced. */
+    @Override
+    public void close() {
+        Broker last;
+        synchronized (this) {
+            isClosed = true;
+            last = broker;
+            broker = null;
+        }
+        executor.close();
+        if (last != null) {
+            close(last);
+        }
+    }
+
+    private Broker open() {
+        Broker opened = new Broker(options, node);
+        opened.whenRebuilt(() -> executor.execute(this::replace));
+        site.opened(opened.replica());
+        opened.whenReady(() -> executor.execute(() -> ready(opened)));
+        var unused =
+                opened.failure()
+                        .thenAccept(reason -> executor.execute(() -> failed(opened, reason)));
+        return opened;
+    }
+
+    private void ready(Broker opened) {
+        if (!opened.failure().isDone()) {
+            report(null);
+        }
+        whenReady.accept(options.group() + "@" + opened.endpoint());
+    }
+
+    private void failed(Broker stopped, String reason) {
+        report(reason);
+        if (mayReopen(stopped)) {
+            retry(this::replace);
+        }
+    }
+
+    private boolean mayReopen(Broker old) {
+        if (old.isSafeToReopen()) {
+            return true;
+        }
+        String reason = "an fsync has failed: check the disk, then reboot the machine";
+        LOG.error("Group {} is not restarted automatically because {}", options.group(), reason);
+        report(reason);
+        return false;
+    }
+
+    private void retry(Runnable attempt) {
+        long nowNs = node.environment().clock().monotonicNs();
+        delayS = nowNs - failedNs > STABLE_NS ? 1 : Math.clamp(2 * delayS, 1, DELAY_S_MAX);
+        failedNs = nowNs;
+        LOG.warn("Group {} restarts on this node in {} s", options.group(), delayS);
+        executor.schedule(TimeUnit.SECONDS.toNanos(delayS), attempt);
+    }
+
+    private void report(@Nullable String reason) {
+        if (!Objects.equals(reason, stopReason)) {
+            stopReason = reason;
+            healthListener.run();
+        }
+    }
+
+    private void close(Broker closing) {
+        site.closing();
+        closing.close();
+    }
+
+    private void replace() {
+        Broker old;
+        synchronized (this) {
+            old = broker;
+            broker = null;
+        }
+        if (old != null) {
+            try {
+                close(old);
+            } catch (RuntimeException e) {
+                LOG.error("Group {} did not close cleanly", options.group(), e);
+            }
+            // Closing flushes once more.
+            if (mayReopen(old)) {
+                reopen();
+            }
+        }
+    }
+
+    private void reopen() {
+        try {
+            Broker next = open();
+            if (!use(next)) {
+                close(next);
+            }
+        } catch (RuntimeException e) {
+            LOG.error("Group {} cannot be opened on this node", options.group(), e);
+            report(String.valueOf(e.getMessage()));
+            retry(this::reopen);
+        }
+    }
+
+    /** False when nobody is wanted any more. */
+    private synchronized boolean use(Broker next) {
+        if (isClosed) {
+            return false;
+        }
+        broker = next;
+        strategies.forEach(next::attach);
+        LOG.info("Group {} is open again", options.group());
+        return true;
+    }
+
+    private final class SeedHost implements HostedSite.Host {
+        @Override
+        public void closeBroker() {
+            Broker old;
+            synchronized (HostedGroup.this) {
+                old = broker;
+                broker = null;
+            }
+            if (old == null) {
+                throw new WaystationException(Category.RETRY, "The replica is being reopened");
+            }
+            close(old);
+        }
+
+        @Override
+        public void openBroker() {
+            executor.execute(HostedGroup.this::reopen);
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.replica.PlacementFolder;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.mastership.Placement;
+import io.waystation.spi.replication.ReplicationStrategy;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The groups of which this node has a replica: those of its settings, and what the controller has
+ * changed about that since. Methods may be called from any thread but an I/O thread.
+ */
+final class NodeGroups implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeGroups.class);
+
+    /** Of what the controller tells; it tells again. */
+    private static final int TASKS_MAX = 1_000;
+
+    /**
+     * How often on end it has to be said that a replica is not wanted: a voter may lead on for a
+     * second that others have replaced, and not know that the replica was added.
+     */
+    private static final int TOLD_MIN = 4;
+
+    private static final long ON_END_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final NodeId self;
+    private final HostedGroups settings;
+    private final PlacementFolder placements;
+    private final NodeServices node;
+    private final Consumer<List<String>> whenReady;
+    private final SerialExecutor executor;
+    private volatile Runnable healthListener = () -> {};
+    private final Map<GroupName, HostedGroup> groups = new ConcurrentSkipListMap<>();
+
+    /** By tasks of the executor alone. */
+    private final Map<GroupName, Unwanted> unwanted = new TreeMap<>();
+
+    // Under the lock of this:
+    private final Map<GroupName, String> endpoints = new TreeMap<>();
+    private final Set<ReplicationStrategy> strategies = new LinkedHashSet<>();
+    private boolean isReady;
+    private boolean isClosed;
+
+    private record Unwanted(int times, long lastNs) {}
+
+    /**
+     * Opens the groups that were here last, or that the settings name.
+     *
+     * @param whenReady called once, when each of them has done its part, with where clients find
+     *     them
+     * @throws io.waystation.spi.WaystationException as {@link Broker} does
+     */
+    NodeGroups(HostedGroups settings, NodeServices node, Consumer<List<String>> whenReady) {
+        this.self = settings.self();
+        this.settings = settings;
+        this.placements = new PlacementFolder(settings.folder());
+        this.node = node;
+        this.whenReady = whenReady;
+        this.executor = node.environment().executor("placement", TASKS_MAX);
+        try {
+            settings.all(placements).forEach(this::open);
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+        lookWhetherReady();
+        node.controllers().watch(placement -> executor.execute(() -> placed(placement)));
+    }
+
+    /** By name; changes while it is read show or do not. */
+    Collection<HostedGroup> all() {
+        return groups.values();
+    }
+
+    /** Returns "group: reason" for each group that has stopped on this node. */
+    List<String> stopped() {
+        List<String> stopped = new ArrayList<>();
+        groups.forEach(
+                (name, group) -> {
+                    String reason = group.stopReason();
+                    if (reason != null) {
+                        stopped.add(name + ": " + reason);
+                    }
+                });
+        return stopped;
+    }
+
+    /** Sets who is notified, on any thread, when {@link #stopped} may have changed. */
+    void onHealthChange(Runnable listener) {
+        healthListener = listener;
+    }
+
+    @Nullable HostedGroup find(GroupName group) {
+        return groups.get(group);
+    }
+
+    /** A strategy is there, for those groups that have it. */
+    synchronized void attach(ReplicationStrategy next) {
+        strategies.add(next);
+        all().forEach(group -> group.attach(next));
+    }
+
+    /** A strategy goes; all at once: what waits for one does not add to what waits for others. */
+    void detach(ReplicationStrategy gone) {
+        synchronized (this) {
+            strategies.remove(gone);
+        }
+        all().stream().filter(group -> group.uses(gone)).forEach(HostedGroup::beginHandOver);
+        all().forEach(group -> group.detach(gone));
+    }
+
+    private void open(BrokerOptions options) {
+        GroupName name = options.group();
+        HostedGroup group = new HostedGroup(options, node, endpoint -> ready(name, endpoint));
+        group.onHealthChange(() -> healthListener.run());
+        groups.put(name, group);
+    }
+
+    private void ready(GroupName group, String endpoint) {
+        LOG.info("Broker answers at {}", endpoint);
+        synchronized (this) {
+            endpoints.put(group, endpoint);
+        }
+        lookWhetherReady();
+    }
+
+    private void lookWhetherReady() {
+        List<String> found;
+        synchronized (this) {
+            if (isReady || isClosed || !endpoints.keySet().containsAll(groups.keySet())) {
+                return;
+            }
+            isReady = true;
+            found = List.copyOf(endpoints.values());
+        }
+        whenReady.accept(found);
+    }
+
+    /** The controller tells it again each second until it is so. */
+    private void placed(Placement told) {
+        GroupName group = told.group();
+        boolean isWanted = told.members().contains(self);
+        if (isWanted == groups.containsKey(group)) {
+            unwanted.remove(group);
+        } else if (isWanted) {
+            join(told);
+        } else if (isSure(group)) {
+            leave(told);
+        }
+    }
+
+    private boolean isSure(GroupName group) {
+        long nowNs = node.environment().clock().monotonicNs();
+        Unwanted before = unwanted.get(group);
+        int timesBefore = before != null && nowNs - before.lastNs < ON_END_NS ? before.times : 0;
+        Unwanted now = new Unwanted(timesBefore + 1, nowNs);
+        unwanted.put(group, now);
+        return now.times >= TOLD_MIN;
+    }
+
+    private void join(Placement told) {
+        BrokerOptions options = settings.options(told.group(), told.members());
+        if (options == null) {
+            LOG.error("Group {} is to have a replica here: broker.groups lacks it", told.group());
+            return;
+        }
+        placements.keep(told.group(), told.members());
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            open(options);
+            HostedGroup opened = groups.get(told.group());
+            if (opened != null) {
+                strategies.forEach(opened::attach);
+            }
+        }
+        LOG.info("Group {} has a replica on this node from now on", told.group());
+    }
+
+    private void leave(Placement told) {
+        GroupName group = told.group();
+        placements.keep(group, told.members());
+        HostedGroup leaving = groups.remove(group);
+        unwanted.remove(group);
+        if (leaving != null) {
+            leaving.close();
+            LOG.info(
+                    "Group {} has no replica on this node any more, but on {}. Its data is kept in"
+                            + " {}: delete it when nobody needs it",
+                    group,
+                    told.members(),
+                    placements.setAside(group));
+        }
+        synchronized (this) {
+            endpoints.remove(group);
+        }
+        healthListener.run();
+        lookWhetherReady();
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        executor.close();
+        all().forEach(HostedGroup::beginHandOver);
+        all().forEach(HostedGroup::close);
+    }
+}

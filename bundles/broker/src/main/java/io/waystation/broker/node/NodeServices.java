@@ -1,0 +1,49 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.spi.access.ClientAccess;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.mastership.MastershipProvider;
+import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.store.GroupStoreProvider;
+import io.waystation.spi.transport.NodeTransport;
+
+/**
+ * What all groups of a node share.
+ *
+ * @param clientZones where clients are; of whom nothing is known in a zone without a name
+ * @param threads closed by whoever made them, after the brokers
+ */
+public record NodeServices(
+        GroupStoreProvider stores,
+        RouteRegistry routes,
+        ClientZones clientZones,
+        ClientAccess access,
+        NodeTransport transport,
+        MastershipProvider controllers,
+        NodeEnvironment environment,
+        NodeThreads threads,
+        SiteSetup site) {
+    /** Creates the services of a node without disaster recovery. */
+    public NodeServices(
+            GroupStoreProvider stores,
+            RouteRegistry routes,
+            ClientZones clientZones,
+            ClientAccess access,
+            NodeTransport transport,
+            MastershipProvider controllers,
+            NodeEnvironment environment,
+            NodeThreads threads) {
+        this(
+                stores,
+                routes,
+                clientZones,
+                access,
+                transport,
+                controllers,
+                environment,
+                threads,
+                SiteSetup.NONE);
+    }
+}

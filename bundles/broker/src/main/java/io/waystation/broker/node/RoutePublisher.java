@@ -1,0 +1,153 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.group.Names;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.spi.Term;
+import io.waystation.spi.route.BrokerRoute;
+import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.route.TopicRoute;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** Tells name servers where the group is and what topics it has. On the group's executor. */
+public final class RoutePublisher {
+    public static final long MASTER_ID = 0;
+
+    private final RouteRegistry registry;
+    private final BrokerOptions options;
+    private final String address;
+    private final GroupEngine engine;
+    private Term term = Term.NONE;
+    private boolean isMaster;
+
+    /**
+     * @param address {@code host:port} that clients are given
+     */
+    RoutePublisher(
+            RouteRegistry registry, BrokerOptions options, String address, GroupEngine engine) {
+        this.engine = engine;
+        this.registry = registry;
+        this.options = options;
+        this.address = address;
+    }
+
+    void master(Term newTerm) {
+        publishMaster(newTerm, address);
+    }
+
+    /** A mirror's master directs this site's clients to the primary site. */
+    void siteChanged() {
+        GroupStatus status = engine.status();
+        String primary = engine.site().fence().primaryAddress();
+        if (engine.site().isMaster() && !primary.isEmpty()) {
+            publishMaster(status.term(), primary);
+        } else if (status.role() == GroupStatus.Role.SLAVE && !options.replicas().isAlone()) {
+            slave(status.term());
+        }
+    }
+
+    private void publishMaster(Term newTerm, String masterAddress) {
+        term = newTerm;
+        isMaster = true;
+        List<TopicRoute> topics = new ArrayList<>();
+        if (options.topics().isMadeOnFirstSend()) {
+            topics.add(template());
+        }
+        topics.add(single(Names.TRACE_TOPIC));
+        topics.add(single(Names.replyTopic(options.cluster())));
+        engine.view().topics().forEach(topic -> topics.add(route(topic)));
+        registry.publishTopics(options.group(), term, topics);
+        publish(MASTER_ID, masterAddress);
+    }
+
+    /** Mastership is over: what this replica has can be read on, if there are others. */
+    void notMaster() {
+        if (engine.site().isMaster()) {
+            // Only writes have stopped: the route stays until the next primary is known.
+            return;
+        }
+        isMaster = false;
+        if (options.replicas().isAlone()) {
+            withdraw();
+        } else {
+            publishSlave();
+        }
+    }
+
+    /** This replica is a slave in a term; clients may read from it while there is no master. */
+    void slave(Term newTerm) {
+        term = newTerm;
+        isMaster = false;
+        publishSlave();
+    }
+
+    /** This replica serves nobody any more. */
+    void withdraw() {
+        isMaster = false;
+        registry.withdraw(options.group(), options.node(), term);
+    }
+
+    private void publishSlave() {
+        if (engine.site().fence().isOwner()) {
+            publish(options.replicas().slaveId(), address);
+        } else {
+            withdraw();
+        }
+    }
+
+    private void publish(long brokerId, String brokerAddress) {
+        registry.publish(
+                new BrokerRoute(
+                        options.cluster(),
+                        options.group(),
+                        options.node(),
+                        options.zone(),
+                        brokerId,
+                        brokerAddress,
+                        term));
+    }
+
+    void topics(Collection<TopicSettings> changed, Collection<TopicSettings> gone) {
+        if (!isMaster) {
+            return;
+        }
+        if (!gone.isEmpty()) {
+            registry.withdrawTopics(
+                    options.group(), term, gone.stream().map(TopicSettings::name).toList());
+        }
+        if (!changed.isEmpty()) {
+            registry.publishTopics(
+                    options.group(), term, changed.stream().map(RoutePublisher::route).toList());
+        }
+    }
+
+    /** From this one producers take the settings of a topic that is not there yet. */
+    private TopicRoute template() {
+        int queues = options.topics().queues();
+        return new TopicRoute(
+                Names.TEMPLATE_TOPIC,
+                queues,
+                queues,
+                TopicSettings.READ | TopicSettings.WRITE | TopicSettings.INHERIT,
+                0);
+    }
+
+    /** Clients send there without having been told that the topic is there. */
+    private static TopicRoute single(String topic) {
+        return new TopicRoute(topic, 1, 1, TopicSettings.READ | TopicSettings.WRITE, 0);
+    }
+
+    private static TopicRoute route(TopicSettings topic) {
+        return new TopicRoute(
+                topic.name(),
+                topic.readQueues(),
+                topic.writeQueues(),
+                topic.permissions(),
+                topic.systemFlag());
+    }
+}

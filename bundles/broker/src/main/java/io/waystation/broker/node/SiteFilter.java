@@ -1,0 +1,42 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.group.site.SiteFence;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.net.RemotingChannel;
+import io.waystation.wire.net.RequestHandler;
+
+/**
+ * Refuses client requests at a site that is not the group's primary: its data may be behind, or
+ * hold messages that a failover has discarded. Called on I/O threads.
+ */
+public record SiteFilter(SiteFence fence, BrokerRequests next) implements RequestHandler {
+    @Override
+    public void handle(RemotingChannel channel, RemotingCommand request) {
+        String obstacle = fence.readObstacle();
+        if (obstacle == null || isServedEverywhere(request.code())) {
+            next.handle(channel, request);
+        } else {
+            channel.respond(request.response(ResponseCode.SERVICE_NOT_AVAILABLE, obstacle));
+        }
+    }
+
+    /**
+     * Sends are forwarded to the primary; the other requests describe this replica or its clients.
+     */
+    private static boolean isServedEverywhere(int code) {
+        return switch (code) {
+            case RequestCode.SEND_MESSAGE,
+                    RequestCode.SEND_MESSAGE_V2,
+                    RequestCode.SEND_BATCH_MESSAGE,
+                    RequestCode.HEART_BEAT,
+                    RequestCode.UNREGISTER_CLIENT,
+                    RequestCode.GET_BROKER_CONFIG,
+                    RequestCode.GET_BROKER_RUNTIME_INFO,
+                    RequestCode.GET_BROKER_HA_STATUS ->
+                    true;
+            default -> false;
+        };
+    }
+}

@@ -1,0 +1,157 @@
+package io.waystation.broker.remoting;
+
+import io.waystation.broker.acl.SeenClients;
+import io.waystation.broker.group.ConsumerGroupSettings;
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.GroupView;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.broker.stats.Traffic;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.route.RouteRegistry;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.message.HostAddress;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.ByteBuffer;
+
+/**
+ * What the request processors of one group share.
+ *
+ * @param options by which the broker is set up
+ * @param storeHost address by which clients find messages of this group again
+ * @param routes what the groups tell each other
+ * @param readers for what may read from the disk
+ * @param traffic that processors count
+ */
+public record BrokerContext(
+        BrokerOptions options,
+        GroupEngine engine,
+        HostAddress storeHost,
+        NodeClock clock,
+        RouteRegistry routes,
+        ReaderPool readers,
+        Traffic traffic,
+        SeenClients clients) {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerContext.class);
+
+    public GroupView view() {
+        return engine.view();
+    }
+
+    public String group() {
+        return engine.setup().group().value();
+    }
+
+    /**
+     * @throws WireException (17) when there is none of that name
+     */
+    public TopicSettings topic(String name) {
+        TopicSettings topic = view().topic(name);
+        if (topic == null) {
+            throw noTopic(name);
+        }
+        return topic;
+    }
+
+    public static WireException noTopic(String name) {
+        return new WireException(
+                ResponseCode.TOPIC_NOT_EXIST, "topic " + shown(name) + " does not exist");
+    }
+
+    /**
+     * The topic, which a consumer group may read.
+     *
+     * @throws WireException (16, 17) when it may not, or there is none of that name
+     */
+    public TopicSettings readable(String groupName, String topicName) {
+        ConsumerGroupSettings group = view().group(groupName);
+        if (group != null && !group.isEnabled()) {
+            throw new WireException(
+                    ResponseCode.NO_PERMISSION,
+                    "consumer group " + group.name() + " may not consume");
+        }
+        TopicSettings topic = topic(topicName);
+        if (!topic.isReadable()) {
+            throw new WireException(
+                    ResponseCode.NO_PERMISSION, "topic " + topic.name() + " may not be read");
+        }
+        return topic;
+    }
+
+    /**
+     * The topic, which has a queue of that number for readers.
+     *
+     * @throws WireException (17, 29) when it does not
+     */
+    public TopicSettings topicWithQueue(String name, int queueId) {
+        TopicSettings topic = topic(name);
+        int queues = Math.max(topic.readQueues(), topic.writeQueues());
+        if (queueId < 0 || queueId >= queues) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "topic " + name + " has " + queues + " queues: there is no queue " + queueId);
+        }
+        return topic;
+    }
+
+    /** Runs what may wait for the disk, or answers that too much of that waits. */
+    public void read(RemotingChannel channel, RemotingCommand request, Runnable task) {
+        refuseUnless(readers.execute(guarded(channel, request, task)), channel, request);
+    }
+
+    /** Like {@link #read}, for a task that responds with messages: it waits for memory. */
+    public void readMessages(RemotingChannel channel, RemotingCommand request, Runnable task) {
+        refuseUnless(
+                channel.flow().defer(readers::execute, guarded(channel, request, task)),
+                channel,
+                request);
+    }
+
+    private static Runnable guarded(
+            RemotingChannel channel, RemotingCommand request, Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (WireException e) {
+                ClientCompatibility.fail(
+                        channel, request, e.responseCode(), String.valueOf(e.getMessage()));
+            } catch (RuntimeException e) {
+                LOG.error("{} failed", request, e);
+                ClientCompatibility.fail(
+                        channel,
+                        request,
+                        ResponseCode.SYSTEM_ERROR,
+                        "reading failed: " + e.getMessage());
+            }
+        };
+    }
+
+    private static void refuseUnless(
+            boolean isTaken, RemotingChannel channel, RemotingCommand request) {
+        if (!isTaken) {
+            ClientCompatibility.fail(
+                    channel, request, ResponseCode.SYSTEM_BUSY, "too many reads wait for the disk");
+        }
+    }
+
+    /** IPv4 or IPv6 address, then the port. */
+    public static ByteBuffer hostBytes(HostAddress host) {
+        byte[] address = host.toSocketAddress().getAddress().getAddress();
+        return ByteBuffer.allocate(address.length + Integer.BYTES)
+                .put(address)
+                .putInt(host.port())
+                .flip();
+    }
+
+    /** A name that came from outside, fit for a log line. */
+    public static String shown(String name) {
+        String text = name.length() > 64 ? name.substring(0, 64) + "..." : name;
+        return text.replaceAll("[^ -~]", "?");
+    }
+}

@@ -1,0 +1,50 @@
+package io.waystation.broker.remoting;
+
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.Refusal;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.net.RemotingChannel;
+
+/** How the group's refusals are told to clients. */
+public final class Refusals {
+    private Refusals() {}
+
+    /** The response code: which of them clients try again is the protocol's matter. */
+    public static int code(Refusal.Reason reason) {
+        return switch (reason) {
+            case BUSY -> ResponseCode.SYSTEM_BUSY;
+            case NOT_MASTER, STOPPED, DISK_FULL -> ResponseCode.SERVICE_NOT_AVAILABLE;
+            // Producers try again after this, too, and do not take it for "not stored".
+            case IN_DOUBT -> ResponseCode.SYSTEM_ERROR;
+            case TOPIC_UNKNOWN -> ResponseCode.TOPIC_NOT_EXIST;
+            case TOPIC_ILLEGAL -> ResponseCode.INVALID_PARAMETER;
+            case GROUP_UNKNOWN -> ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST;
+            case RECEIPT_UNKNOWN -> ResponseCode.NO_MESSAGE;
+            case NO_PERMISSION -> ResponseCode.NO_PERMISSION;
+            case QUEUE_OUT_OF_RANGE -> ResponseCode.INVALID_PARAMETER;
+            case INVALID -> ResponseCode.SYSTEM_ERROR;
+            case TOO_LARGE -> ResponseCode.MESSAGE_ILLEGAL;
+            case OVER -> ResponseCode.ILLEGAL_OPERATION;
+        };
+    }
+
+    public static RemotingCommand response(RemotingCommand request, Refusal refusal) {
+        return request.response(code(refusal.reason()), refusal.text());
+    }
+
+    /** Answers a request with success when a command is carried out. */
+    public static Completion answer(RemotingChannel channel, RemotingCommand request) {
+        return new Completion() {
+            @Override
+            public void committed() {
+                channel.respond(request.response(ResponseCode.SUCCESS));
+            }
+
+            @Override
+            public void refused(Refusal refusal) {
+                channel.respond(response(request, refusal));
+            }
+        };
+    }
+}

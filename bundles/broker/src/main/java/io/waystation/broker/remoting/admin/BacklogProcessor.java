@@ -1,0 +1,162 @@
+package io.waystation.broker.remoting.admin;
+
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.consume.OffsetProcessor;
+import io.waystation.broker.remoting.session.ConsumerSession;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.spi.store.QueueIndex;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.BrokerConsumeStats;
+import io.waystation.wire.body.ConsumeOffset;
+import io.waystation.wire.body.ConsumeStats;
+import io.waystation.wire.body.ConsumeTimeSpan;
+import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.header.ConsumeStatsRequestHeader;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Shows what consumer groups have consumed and what they have left. On readers' threads. */
+public final class BacklogProcessor {
+    private final BrokerContext context;
+    private final Sessions sessions;
+
+    public BacklogProcessor(BrokerContext context, Sessions sessions) {
+        this.context = context;
+        this.sessions = sessions;
+    }
+
+    /** One group, in one topic or in all of its topics. */
+    public void ofGroup(RemotingChannel channel, RemotingCommand request) {
+        ConsumeStatsRequestHeader header = ConsumeStatsRequestHeader.decode(request);
+        String only = header.topic();
+        Collection<String> topics =
+                only == null || only.isEmpty()
+                        ? topicsOf(header.consumerGroup())
+                        : List.of(context.topic(only).name());
+        context.read(
+                channel,
+                request,
+                () -> {
+                    Map<MessageQueue, ConsumeOffset> offsets = new LinkedHashMap<>();
+                    double perSecond = 0;
+                    for (String name : topics) {
+                        TopicSettings topic = context.view().topic(name);
+                        if (topic != null) {
+                            offsets.putAll(offsets(header.consumerGroup(), topic));
+                            perSecond +=
+                                    context.traffic().readPerSecond(name, header.consumerGroup());
+                        }
+                    }
+                    channel.respond(
+                            request.response(ResponseCode.SUCCESS)
+                                    .withBody(new ConsumeStats(perSecond, offsets).encode()));
+                });
+    }
+
+    /** Every group of this broker, topic by topic. */
+    public void ofBroker(RemotingChannel channel, RemotingCommand request) {
+        boolean onlyOrdered = request.optionalBoolean("isOrder", false);
+        context.read(
+                channel,
+                request,
+                () -> {
+                    BrokerConsumeStats all = new BrokerConsumeStats(context.storeHost().toString());
+                    for (String group : new TreeSet<>(context.view().groupsWithOffsets())) {
+                        for (String name : topicsOf(group)) {
+                            TopicSettings topic = context.view().topic(name);
+                            if (topic != null && (topic.isOrdered() || !onlyOrdered)) {
+                                all.add(
+                                        group,
+                                        new ConsumeStats(
+                                                context.traffic().readPerSecond(name, group),
+                                                offsets(group, topic)));
+                            }
+                        }
+                    }
+                    channel.respond(request.response(ResponseCode.SUCCESS).withBody(all.encode()));
+                });
+    }
+
+    private Map<MessageQueue, ConsumeOffset> offsets(String group, TopicSettings topic) {
+        Map<MessageQueue, ConsumeOffset> offsets = new LinkedHashMap<>();
+        for (int id = 0; id < topic.readQueues(); id++) {
+            QueueIndex queue = context.view().queue(topic, id);
+            long offset = Math.max(0, context.view().offset(group, topic.queue(id)));
+            offsets.put(
+                    new MessageQueue(topic.name(), context.group(), id),
+                    new ConsumeOffset(
+                            // Tools take the difference for the backlog.
+                            queue.nextOffset() - queue.holesFrom(offset),
+                            offset,
+                            offset,
+                            storeTime(queue, queue.before(offset))));
+        }
+        return offsets;
+    }
+
+    /** How far behind in time a group is in the queues of a topic. */
+    public void timeSpan(RemotingChannel channel, RemotingCommand request) {
+        TopicSettings topic = context.topic(request.requiredText("topic"));
+        String group = request.requiredText("group");
+        context.read(
+                channel,
+                request,
+                () -> {
+                    List<ConsumeTimeSpan> spans = new ArrayList<>();
+                    for (int id = 0; id < topic.readQueues(); id++) {
+                        spans.add(timeSpan(group, topic, id));
+                    }
+                    channel.respond(
+                            request.response(ResponseCode.SUCCESS)
+                                    .withBody(ConsumeTimeSpan.encode(spans)));
+                });
+    }
+
+    private ConsumeTimeSpan timeSpan(String group, TopicSettings topic, int queueId) {
+        QueueIndex queue = context.view().queue(topic, queueId);
+        long offset =
+                Math.max(queue.minOffset(), context.view().offset(group, topic.queue(queueId)));
+        long firstMs = storeTime(queue, queue.minOffset());
+        boolean isBehind = offset < queue.nextOffset();
+        return new ConsumeTimeSpan(
+                new MessageQueue(topic.name(), context.group(), queueId),
+                firstMs,
+                storeTime(queue, queue.before(queue.nextOffset())),
+                offset > queue.minOffset() ? storeTime(queue, queue.before(offset)) : firstMs,
+                isBehind ? context.clock().wallMs() - storeTime(queue, offset) : 0);
+    }
+
+    /** Topics that a group subscribes to or has offsets in. */
+    Set<String> topicsOf(String group) {
+        Set<String> topics = new TreeSet<>();
+        ConsumerSession session = sessions.consumers(group);
+        if (session != null) {
+            session.data().subscriptions().forEach(each -> topics.add(each.topic()));
+        }
+        for (long queue : context.view().offsets(group).keySet()) {
+            TopicSettings topic = context.view().topicOf(queue);
+            if (topic != null && queue < topic.queue(topic.readQueues())) {
+                topics.add(topic.name());
+            }
+        }
+        return topics;
+    }
+
+    /** Store time of the message at an offset; 0 when there is none. */
+    static long storeTime(QueueIndex queue, long offset) {
+        if (offset < queue.minOffset()) {
+            return 0;
+        }
+        return Math.max(0, OffsetProcessor.at(queue, offset, StoredMessage::storeTimestamp));
+    }
+}

@@ -1,0 +1,156 @@
+package io.waystation.broker.remoting.admin;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.waystation.broker.group.KeyHash;
+import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.spi.store.MessageFinder;
+import io.waystation.spi.store.QueueIndex;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.QueueEntries;
+import io.waystation.wire.header.QueryMessageRequestHeader;
+import io.waystation.wire.header.QueueRequestHeader;
+import io.waystation.wire.header.ViewMessageRequestHeader;
+import io.waystation.wire.message.PropertyName;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Finds messages by their place and by their keys. On readers' threads. */
+public final class MessageProcessor {
+    private static final int FOUND_MAX = 64;
+    private static final int BODY_BYTES_MAX = 8 << 20;
+
+    private final BrokerContext context;
+
+    public MessageProcessor(BrokerContext context) {
+        this.context = context;
+    }
+
+    public void view(RemotingChannel channel, RemotingCommand request) {
+        long position = ViewMessageRequestHeader.decode(request).physicalOffset();
+        context.readMessages(
+                channel,
+                request,
+                () -> {
+                    ByteBuf body = PooledByteBufAllocator.DEFAULT.directBuffer();
+                    boolean isFound = position >= 0 && append(request, position, body);
+                    RemotingCommand response =
+                            isFound
+                                    ? request.response(ResponseCode.SUCCESS)
+                                    : request.response(
+                                            ResponseCode.SYSTEM_ERROR,
+                                            "no message is at " + position);
+                    channel.respond(response.withBody(body));
+                });
+    }
+
+    private boolean append(RemotingCommand request, long position, ByteBuf body) {
+        return context.view()
+                .finder()
+                .at(
+                        position,
+                        (offset, message) -> {
+                            body.writeBytes(
+                                    ClientCompatibility.decodable(message.duplicate(), request));
+                            return true;
+                        });
+    }
+
+    /** Where the messages of a queue are. */
+    public void entries(RemotingChannel channel, RemotingCommand request) {
+        QueueRequestHeader header = QueueRequestHeader.decode(request);
+        long from = request.requiredLong("index");
+        int count = Math.clamp(request.requiredInt("count"), 1, FOUND_MAX);
+        long id = context.topicWithQueue(header.topic(), header.queueId()).queue(header.queueId());
+        context.read(
+                channel,
+                request,
+                () -> {
+                    QueueIndex queue = context.view().queue(id);
+                    QueueEntries found = new QueueEntries(queue.minOffset(), queue.nextOffset());
+                    queue.read(
+                            from,
+                            new QueueIndex.Limits(count, BODY_BYTES_MAX, count),
+                            tags -> true,
+                            (offset, message) -> {
+                                StoredMessage stored =
+                                        new StoredMessage().wrap(message, message.position());
+                                found.add(
+                                        stored.physicalOffset(),
+                                        stored.totalSize(),
+                                        stored.property(PropertyName.TAGS));
+                                return true;
+                            });
+                    channel.respond(
+                            request.response(ResponseCode.SUCCESS).withBody(found.encode()));
+                });
+    }
+
+    public void query(RemotingChannel channel, RemotingCommand request) {
+        QueryMessageRequestHeader header = QueryMessageRequestHeader.decode(request);
+        context.readMessages(channel, request, () -> query(channel, request, header));
+    }
+
+    private void query(
+            RemotingChannel channel, RemotingCommand request, QueryMessageRequestHeader header) {
+        MessageFinder finder = context.view().finder();
+        int max = Math.clamp(header.maxNum(), 1, FOUND_MAX);
+        List<Long> positions = new ArrayList<>();
+        finder.byKey(
+                KeyHash.of(header.topic(), header.key()),
+                header.beginTimestampMs(),
+                header.endTimestampMs(),
+                position -> {
+                    positions.add(position);
+                    return positions.size() < max;
+                });
+        ByteBuf body = PooledByteBufAllocator.DEFAULT.directBuffer();
+        for (long position : positions) {
+            finder.at(
+                    position,
+                    (offset, message) -> {
+                        StoredMessage stored =
+                                new StoredMessage().wrap(message, message.position());
+                        boolean isWanted =
+                                carries(stored, header)
+                                        && body.readableBytes() + stored.totalSize()
+                                                <= BODY_BYTES_MAX;
+                        if (isWanted) {
+                            body.writeBytes(
+                                    ClientCompatibility.decodable(message.duplicate(), request));
+                        }
+                        return isWanted;
+                    });
+        }
+        RemotingCommand response =
+                body.isReadable()
+                        ? request.response(ResponseCode.SUCCESS)
+                        : request.response(ResponseCode.QUERY_NOT_FOUND, "no message has this key");
+        channel.respond(
+                response.add("indexLastUpdateTimestamp", context.clock().wallMs())
+                        .add(
+                                "indexLastUpdatePhyoffset",
+                                context.view().storeStatus().appliedPosition())
+                        .withBody(body));
+    }
+
+    /** Whether it is not just a message whose key has the same hash. */
+    private static boolean carries(StoredMessage message, QueryMessageRequestHeader header) {
+        if (!message.topic().equals(header.topic())) {
+            return false;
+        }
+        if (header.key().equals(message.property(PropertyName.UNIQ_KEY))) {
+            return true;
+        }
+        String keys = message.property(PropertyName.KEYS);
+        return !header.uniqueKey()
+                && keys != null
+                && Arrays.asList(keys.split(" ")).contains(header.key());
+    }
+}

@@ -1,0 +1,192 @@
+package io.waystation.broker.remoting.admin;
+
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.Names;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.session.ConsumerSession;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.spi.store.QueueIndex;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.body.ResetOffsetBody;
+import io.waystation.wire.header.ResetOffsetRequestHeader;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Moves consumer groups to other offsets, for tools: the log has them first, then members who are
+ * online are told, and let go of what they have pulled. On readers' threads.
+ */
+public final class OffsetResetProcessor {
+    private static final int WHOLE_TOPIC = -1;
+    private static final long NONE = -1;
+
+    private final BrokerContext context;
+    private final Sessions sessions;
+
+    public OffsetResetProcessor(BrokerContext context, Sessions sessions) {
+        this.context = context;
+        this.sessions = sessions;
+    }
+
+    // --- to a time, or to an offset
+
+    public void reset(RemotingChannel channel, RemotingCommand request) {
+        ResetOffsetRequestHeader header = ResetOffsetRequestHeader.decode(request);
+        TopicSettings topic =
+                header.queueId() == WHOLE_TOPIC
+                        ? context.topic(header.topic())
+                        : context.topicWithQueue(header.topic(), header.queueId());
+        checkGroup(header.group());
+        context.read(
+                channel,
+                request,
+                () -> {
+                    Map<Long, Long> moved = new LinkedHashMap<>();
+                    Map<MessageQueue, Long> shown = new LinkedHashMap<>();
+                    for (int id = 0; id < topic.readQueues(); id++) {
+                        if (header.queueId() == WHOLE_TOPIC || header.queueId() == id) {
+                            long target = target(header, topic, id);
+                            moved.put(topic.queue(id), target);
+                            shown.put(new MessageQueue(topic.name(), context.group(), id), target);
+                        }
+                    }
+                    guard(header.group(), moved);
+                    move(header.group(), moved, new Reset(channel, request, header, shown));
+                });
+    }
+
+    private long target(ResetOffsetRequestHeader header, TopicSettings topic, int queueId) {
+        QueueIndex queue = context.view().queue(topic, queueId);
+        long now = context.view().offset(header.group(), topic.queue(queueId));
+        if (header.offset() != NONE) {
+            if (header.offset() < queue.minOffset() || header.offset() > queue.nextOffset()) {
+                throw new WireException(
+                        ResponseCode.SYSTEM_ERROR,
+                        "queue "
+                                + queueId
+                                + " holds offsets "
+                                + queue.minOffset()
+                                + " to "
+                                + queue.nextOffset()
+                                + ": "
+                                + header.offset()
+                                + " is none of them");
+            }
+            return header.offset();
+        }
+        long target =
+                header.timestampMs() < 0
+                        ? queue.nextOffset()
+                        : queue.offsetAt(header.timestampMs());
+        return header.force() || now == NONE ? target : Math.min(now, target);
+    }
+
+    private void checkGroup(String group) {
+        if (!Names.isLegalGroup(group)) {
+            throw new WireException(ResponseCode.INVALID_PARAMETER, "illegal consumer group");
+        }
+        if (context.view().group(group) == null && context.view().offsets(group).isEmpty()) {
+            throw new WireException(
+                    ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                    "consumer group " + group + " does not exist");
+        }
+    }
+
+    /** Before the move itself: from then on, what members commit is from before. */
+    private void guard(String group, Map<Long, Long> moved) {
+        if (sessions.consumers(group) != null) {
+            moved.forEach((queue, offset) -> sessions.moves().moved(group, queue, offset));
+        }
+    }
+
+    private void move(String group, Map<Long, Long> moved, Completion completion) {
+        context.engine()
+                .updateOffsets(
+                        group,
+                        moved.keySet().stream().mapToLong(Long::longValue).toArray(),
+                        moved.values().stream().mapToLong(Long::longValue).toArray(),
+                        completion);
+    }
+
+    private final class Reset implements Completion {
+        private final RemotingChannel channel;
+        private final RemotingCommand request;
+        private final ResetOffsetRequestHeader header;
+        private final byte[] offsets;
+
+        Reset(
+                RemotingChannel channel,
+                RemotingCommand request,
+                ResetOffsetRequestHeader header,
+                Map<MessageQueue, Long> offsets) {
+            this.channel = channel;
+            this.request = request;
+            this.header = header;
+            this.offsets = new ResetOffsetBody(offsets).encode();
+        }
+
+        @Override
+        public void committed() {
+            ConsumerSession session = sessions.consumers(header.group());
+            if (session != null) {
+                session.members().forEach(member -> member.channel().sendOneWay(news()));
+            }
+            channel.respond(request.response(ResponseCode.SUCCESS).withBody(offsets));
+        }
+
+        private RemotingCommand news() {
+            return RemotingCommand.request(RequestCode.RESET_CONSUMER_CLIENT_OFFSET)
+                    .asOneWay()
+                    .add("topic", header.topic())
+                    .add("group", header.group())
+                    .add("timestamp", header.timestampMs())
+                    .add("isForce", header.force())
+                    .withBody(offsets);
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            channel.respond(Refusals.response(request, refusal));
+        }
+    }
+
+    // --- to where another group is
+
+    public void copy(RemotingChannel channel, RemotingCommand request) {
+        String from = request.requiredText("srcGroup");
+        String to = request.requiredText("destGroup");
+        String only = request.optionalText("topic");
+        checkGroup(from);
+        if (!Names.isLegalGroup(to)) {
+            throw new WireException(ResponseCode.INVALID_PARAMETER, "illegal consumer group");
+        }
+        Map<Long, Long> copied = new LinkedHashMap<>();
+        for (TopicSettings topic : context.view().topics()) {
+            if (isWanted(topic.name(), only)) {
+                for (int id = 0; id < topic.readQueues(); id++) {
+                    long offset = context.view().offset(from, topic.queue(id));
+                    if (offset != NONE) {
+                        copied.put(topic.queue(id), offset);
+                    }
+                }
+            }
+        }
+        move(to, copied, Refusals.answer(channel, request));
+    }
+
+    /** What is to be had again is a group's own. */
+    private static boolean isWanted(String topic, @Nullable String only) {
+        return (only == null || only.isBlank()) ? !Names.isRetry(topic) : topic.equals(only);
+    }
+}

@@ -1,0 +1,70 @@
+package io.waystation.broker.remoting.admin;
+
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.Reply;
+import io.waystation.broker.group.RetentionControl;
+import io.waystation.broker.group.retention.RetentionStatus;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.TextTable;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Handles {@link WaystationRequestCode#CONTROL_RETENTION}. Thread-safe. */
+public final class RetentionProcessor {
+    private final RetentionControl control;
+
+    public RetentionProcessor(RetentionControl control) {
+        this.control = control;
+    }
+
+    public void handle(RemotingChannel channel, RemotingCommand request) {
+        Response response = new Response(control, channel, request);
+        switch (request.requiredText("action")) {
+            case "status" -> control.status(response);
+            case "release" -> control.release(request.requiredLong("position"), response);
+            case "resume" -> control.resume(response);
+            default ->
+                    throw new WireException(
+                            ResponseCode.INVALID_PARAMETER,
+                            "the action must be status, release or resume");
+        }
+    }
+
+    /** Responds with the status after the action. */
+    private record Response(
+            RetentionControl control, RemotingChannel channel, RemotingCommand request)
+            implements Completion, Reply<RetentionStatus> {
+        @Override
+        public void committed() {
+            control.status(this);
+        }
+
+        @Override
+        public void done(RetentionStatus status) {
+            Map<String, String> table = new LinkedHashMap<>();
+            table.put("diskPercent", Integer.toString(status.diskPercent()));
+            table.put("pauseLeftMs", Long.toString(status.pauseLeftMs()));
+            table.put("unreadDeleted", Long.toString(status.unreadDeleted()));
+            table.put("releasePosition", Long.toString(status.releasePosition()));
+            table.put("releaseBytes", Long.toString(status.releaseBytes()));
+            table.put("releaseUnread", Long.toString(status.onRelease().messages()));
+            table.put("releaseBacklogs", status.onRelease().describe());
+            table.put("resumeUnread", Long.toString(status.onResume().messages()));
+            table.put("resumeBacklogs", status.onResume().describe());
+            channel.respond(
+                    request.response(ResponseCode.SUCCESS).withBody(TextTable.encode(table)));
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            channel.respond(Refusals.response(request, refusal));
+        }
+    }
+}

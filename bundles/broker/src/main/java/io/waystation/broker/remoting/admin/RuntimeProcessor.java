@@ -1,0 +1,246 @@
+package io.waystation.broker.remoting.admin;
+
+import io.waystation.broker.group.DiskUsage;
+import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.group.StateDigest;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.produce.SendProcessor;
+import io.waystation.broker.stats.Series;
+import io.waystation.broker.stats.Traffic;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.store.StoreStatus;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.TextTable;
+import io.waystation.wire.body.TrafficStats;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Shows how the broker does and how it is set up, in the words of RocketMQ's tools. */
+public final class RuntimeProcessor {
+    private static final String STORED_IN_TOPIC = "TOPIC_PUT_NUMS";
+    private static final String READ_BY_GROUP = "GROUP_GET_NUMS";
+    private static final int MS_PER_HOUR = 3_600_000;
+    private static final double MINUTE_S = 60;
+
+    private final BrokerContext context;
+    private final long startedMs;
+
+    public RuntimeProcessor(BrokerContext context) {
+        this.context = context;
+        startedMs = context.clock().wallMs();
+    }
+
+    public void runtime(RemotingChannel channel, RemotingCommand request) {
+        context.read(
+                channel,
+                request,
+                () -> {
+                    Map<String, String> table = new LinkedHashMap<>();
+                    addTraffic(table);
+                    addStore(table);
+                    addWaiting(table);
+                    addReplica(table);
+                    context.engine().alarms().list().forEach(alarm -> alarm.addTo(table));
+                    if (request.optionalBoolean("stateDigest", false)) {
+                        addStateDigest(table);
+                    }
+                    String topic = request.optionalText("waitingFor");
+                    if (topic != null) {
+                        long waiting = context.view().waiting(topic);
+                        table.put("waystation.waiting", Long.toString(waiting));
+                    }
+                    if (request.optionalBoolean("zoneTraffic", false)) {
+                        table.putAll(context.traffic().zones().lastHour());
+                    }
+                    if (request.optionalBoolean("clients", false)) {
+                        table.putAll(context.clients().facts());
+                    }
+                    channel.respond(
+                            request.response(ResponseCode.SUCCESS)
+                                    .withBody(TextTable.encode(table)));
+                });
+    }
+
+    private void addTraffic(Map<String, String> table) {
+        Traffic traffic = context.traffic();
+        Traffic.Days days = traffic.days();
+        table.put("bootTimestamp", Long.toString(startedMs));
+        table.put("waystation.sendLatencyUs", traffic.sendLatencies().encode());
+        table.put("putTps", rates(traffic.in()));
+        table.put("getFoundTps", rates(traffic.out()));
+        table.put("getTransferredTps", rates(traffic.out()));
+        // As 4.x spells it.
+        table.put("getTransferedTps", rates(traffic.out()));
+        table.put("putMessageTimesTotal", Long.toString(traffic.in().total()));
+        table.put("msgPutTotalYesterdayMorning", Long.toString(days.inBefore()));
+        table.put("msgPutTotalTodayMorning", Long.toString(days.in()));
+        table.put("msgPutTotalTodayNow", Long.toString(traffic.in().total()));
+        table.put("msgGetTotalYesterdayMorning", Long.toString(days.outBefore()));
+        table.put("msgGetTotalTodayMorning", Long.toString(days.out()));
+        table.put("msgGetTotalTodayNow", Long.toString(traffic.out().total()));
+    }
+
+    /** Per second: in the last ten seconds, minute, ten minutes. */
+    private static String rates(Series series) {
+        return String.format(
+                Locale.ROOT,
+                "%.2f %.2f %.2f",
+                (double) series.lastTick() / Traffic.TICK_S,
+                series.lastMinute() / MINUTE_S,
+                series.lastTenMinutes() / (10 * MINUTE_S));
+    }
+
+    private void addStore(Map<String, String> table) {
+        StoreStatus store = context.view().storeStatus();
+        DiskUsage disk = context.engine().setup().disk().get();
+        table.put("brokerActive", Boolean.toString(context.engine().isMaster()));
+        table.put("brokerVersionDesc", "Waystation");
+        table.put("brokerVersion", Integer.toString(RemotingCommand.VERSION));
+        table.put("commitLogMinOffset", Long.toString(store.trimmedPosition()));
+        table.put("commitLogMaxOffset", Long.toString(store.appliedPosition()));
+        table.put(
+                "waystation.unreadDeleted",
+                Long.toString(context.engine().retentionControl().unreadDeleted()));
+        table.put("commitLogDirCapacity", capacity(disk));
+        table.put(
+                "commitLogDiskRatio",
+                Double.toString((double) (disk.total() - disk.usable()) / disk.total()));
+        table.put(
+                "dispatchBehindBytes",
+                Long.toString(store.appendedPosition() - store.appliedPosition()));
+        table.put(
+                "earliestMessageTimeStamp",
+                Long.toString(context.view().finder().earliestStoreTimeMs()));
+    }
+
+    private static String capacity(DiskUsage disk) {
+        return "Total : "
+                + (disk.total() >> 20)
+                + " MiB, Free : "
+                + (disk.usable() >> 20)
+                + " MiB.";
+    }
+
+    /** Requests do not wait in queues of this kind here; tools want a number all the same. */
+    private void addWaiting(Map<String, String> table) {
+        table.put("pageCacheLockTimeMills", "0");
+        for (String queue : new String[] {"send", "pull", "query"}) {
+            table.put(queue + "ThreadPoolQueueSize", "0");
+            table.put(queue + "ThreadPoolQueueHeadWaitTimeMills", "0");
+        }
+        table.put("waitingSendBytes", Long.toString(context.engine().status().waitingBytes()));
+    }
+
+    /** What this replica is, for operators; without a term that it knows of, the term is 0. */
+    private void addReplica(Map<String, String> table) {
+        GroupStatus status = context.engine().status();
+        BrokerOptions options = context.options();
+        NodeId master = status.master();
+        table.put("waystation.latencyMs", Double.toString(context.traffic().latencyMs()));
+        table.put("waystation.heapRatio", Double.toString(heapRatio()));
+        table.put("waystation.zone", options.zone());
+        table.put("waystation.strategy", context.engine().strategy(options.strategy()));
+        table.put(
+                "waystation.minInSync", Integer.toString(options.replicas().options().minInSync()));
+        table.put("waystation.node", context.engine().setup().node().value());
+        table.put("waystation.role", status.role().name().toLowerCase(Locale.ROOT));
+        table.put("waystation.term", Long.toString(status.term().value()));
+        table.put("waystation.master", master == null ? "" : master.value());
+        table.put(
+                "waystation.inSync",
+                status.inSync().stream().map(NodeId::value).collect(Collectors.joining(",")));
+        table.put("waystation.committed", Long.toString(status.committedPosition()));
+        table.put("waystation.appended", Long.toString(status.appendedPosition()));
+        table.put("waystation.holes", Long.toString(context.view().storeStatus().holeBytes()));
+    }
+
+    /** For those that compare replicas; nothing while the state changes. */
+    private void addStateDigest(Map<String, String> table) {
+        StateDigest digest = context.view().stateDigest();
+        if (digest != null) {
+            table.put("waystation.stateDigest", digest.position() + " " + digest.sha256());
+        }
+    }
+
+    private static double heapRatio() {
+        Runtime java = Runtime.getRuntime();
+        return (double) (java.totalMemory() - java.freeMemory()) / java.maxMemory();
+    }
+
+    public void trim(RemotingChannel channel, RemotingCommand request) {
+        context.engine().trimExpired(Refusals.answer(channel, request));
+    }
+
+    public void config(RemotingChannel channel, RemotingCommand request) {
+        GroupSetup setup = context.engine().setup();
+        StringBuilder text = new StringBuilder();
+        line(text, "brokerName", setup.group().value());
+        line(text, "brokerClusterName", setup.cluster());
+        line(text, "brokerId", 0);
+        line(text, "brokerIP1", context.storeHost().toSocketAddress().getHostString());
+        line(text, "listenPort", context.storeHost().port());
+        line(text, "autoCreateTopicEnable", setup.topics().isMadeOnFirstSend());
+        line(text, "autoCreateSubscriptionGroup", true);
+        line(text, "defaultTopicQueueNums", setup.topics().queues());
+        line(text, "fileReservedTime", context.engine().retention().ageMsMax() / MS_PER_HOUR);
+        line(text, "diskMaxUsedSpaceRatio", setup.retention().diskPercent());
+        line(text, "maxMessageSize", SendProcessor.BODY_BYTES_MAX);
+        line(text, "traceTopicEnable", true);
+        line(text, "enablePropertyFilter", true);
+        channel.respond(
+                request.response(ResponseCode.SUCCESS)
+                        .add("version", context.view().storeStatus().appliedPosition())
+                        .withBody(text.toString().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static void line(StringBuilder text, String key, Object value) {
+        text.append(key).append('=').append(value).append('\n');
+    }
+
+    public void refuseConfig(RemotingChannel channel, RemotingCommand request) {
+        channel.respond(
+                request.response(
+                        ResponseCode.NO_PERMISSION,
+                        "the broker's settings are in etc/waystation.properties of its node and"
+                                + " hold from its next start: change them there"));
+    }
+
+    public void traffic(RemotingChannel channel, RemotingCommand request) {
+        String name = request.requiredText("statsName");
+        String key = request.requiredText("statsKey");
+        Series series = series(name, key);
+        if (series == null) {
+            throw new WireException(
+                    ResponseCode.SYSTEM_ERROR,
+                    "nothing was counted as " + BrokerContext.shown(name + " of " + key));
+        }
+        channel.respond(
+                request.response(ResponseCode.SUCCESS)
+                        .withBody(
+                                new TrafficStats(
+                                                series.lastMinute(),
+                                                series.lastHour(),
+                                                series.lastDay())
+                                        .encode()));
+    }
+
+    private @Nullable Series series(String name, String key) {
+        return switch (name) {
+            case STORED_IN_TOPIC -> context.traffic().in(key);
+            case READ_BY_GROUP -> context.traffic().out(key);
+            default -> null;
+        };
+    }
+}

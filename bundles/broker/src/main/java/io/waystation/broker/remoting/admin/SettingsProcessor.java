@@ -1,0 +1,272 @@
+package io.waystation.broker.remoting.admin;
+
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.ConsumerGroupSettings;
+import io.waystation.broker.group.Names;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.Reply;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.CompletionBarrier;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.DataVersion;
+import io.waystation.wire.body.NameList;
+import io.waystation.wire.body.SubscriptionGroupConfig;
+import io.waystation.wire.body.TopicConfig;
+import io.waystation.wire.header.CreateTopicRequestHeader;
+import io.waystation.wire.header.DeleteGroupRequestHeader;
+import io.waystation.wire.header.SettingsVersion;
+import io.waystation.wire.header.TopicRequestHeader;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Makes, changes, deletes and shows topics and consumer groups, for tools. On I/O threads. */
+public final class SettingsProcessor {
+    private static final int PERMISSIONS =
+            TopicSettings.READ | TopicSettings.WRITE | TopicSettings.INHERIT;
+
+    private static final int LIST_MAX = 1_000;
+
+    private final BrokerContext context;
+
+    public SettingsProcessor(BrokerContext context) {
+        this.context = context;
+    }
+
+    public void putTopic(RemotingChannel channel, RemotingCommand request) {
+        CreateTopicRequestHeader header = CreateTopicRequestHeader.decode(request);
+        String attributes = header.attributes();
+        int localFirst = localFirst(header.topic(), attributes == null ? "" : attributes);
+        TopicSettings topic =
+                new TopicSettings(
+                        header.topic(),
+                        0,
+                        header.readQueueNums(),
+                        header.writeQueueNums(),
+                        checkedPermissions(header.topic(), header.perm()) | localFirst,
+                        header.topicSysFlag(),
+                        header.order());
+        context.engine().putTopic(topic, new TopicMade(Refusals.answer(channel, request)));
+    }
+
+    /**
+     * What a change of attributes makes of {@link TopicSettings#LOCAL_FIRST}; without a word about
+     * it, it stays.
+     *
+     * @param attributes as {@code +name=value,-name}
+     */
+    private int localFirst(String topic, String attributes) {
+        for (String change : attributes.split(",", -1)) {
+            String name = change.strip().replaceFirst("=.*", "");
+            if (name.equals("+" + TopicConfig.LOCAL_FIRST)) {
+                return change.strip().endsWith("=true") ? TopicSettings.LOCAL_FIRST : 0;
+            }
+            if (name.equals("-" + TopicConfig.LOCAL_FIRST)) {
+                return 0;
+            }
+        }
+        TopicSettings before = context.view().topic(topic);
+        return before == null ? 0 : before.permissions() & TopicSettings.LOCAL_FIRST;
+    }
+
+    /** All of them, or those before the first that is illegal. */
+    public void putTopics(RemotingChannel channel, RemotingCommand request) {
+        List<TopicSettings> topics =
+                TopicConfig.decodeList(request.bodyBytes()).stream().map(this::settings).toList();
+        Completion answer = answer(topics.size(), channel, request);
+        topics.forEach(topic -> context.engine().putTopic(topic, new TopicMade(answer)));
+    }
+
+    private TopicSettings settings(TopicConfig config) {
+        String topic = config.topicName();
+        return new TopicSettings(
+                topic,
+                0,
+                config.readQueueNums(),
+                config.writeQueueNums(),
+                checkedPermissions(topic, config.perm()) | localFirst(topic, ""),
+                0,
+                config.order());
+    }
+
+    private static int checkedPermissions(String topic, int permissions) {
+        if (!Names.mayBeSentTo(topic)) {
+            throw new WireException(
+                    ResponseCode.NO_PERMISSION, "topic " + topic + " belongs to the server");
+        }
+        if ((permissions & ~PERMISSIONS) != 0) {
+            throw new WireException(ResponseCode.INVALID_PARAMETER, "perm is a sum of 4, 2 and 1");
+        }
+        return permissions;
+    }
+
+    private static Completion answer(int count, RemotingChannel channel, RemotingCommand request) {
+        if (count < 1 || count > LIST_MAX) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER, "a list has 1 to " + LIST_MAX + " entries");
+        }
+        return new CompletionBarrier(count, Refusals.answer(channel, request));
+    }
+
+    public void deleteTopic(RemotingChannel channel, RemotingCommand request) {
+        String topic = TopicRequestHeader.decode(request).topic();
+        context.engine().deleteTopic(topic, Refusals.answer(channel, request));
+    }
+
+    public void topic(RemotingChannel channel, RemotingCommand request) {
+        TopicSettings topic = context.topic(TopicRequestHeader.decode(request).topic());
+        channel.respond(request.response(ResponseCode.SUCCESS).withBody(config(topic).encode()));
+    }
+
+    public void topics(RemotingChannel channel, RemotingCommand request) {
+        table(
+                channel,
+                request,
+                version -> {
+                    Map<String, TopicConfig> configs = new TreeMap<>();
+                    context.view()
+                            .topics()
+                            .forEach(topic -> configs.put(topic.name(), config(topic)));
+                    return TopicConfig.encodeTable(configs, version);
+                });
+    }
+
+    /** Sends a table, unless the asker has it already. */
+    private void table(
+            RemotingChannel channel, RemotingCommand request, Function<DataVersion, byte[]> body) {
+        long version = context.view().settingsVersion();
+        RemotingCommand response = request.response(ResponseCode.SUCCESS);
+        String known = request.optionalText(SettingsVersion.KNOWN);
+        if (known != null) {
+            response.add(SettingsVersion.NOW, version);
+        }
+        channel.respond(
+                Long.toString(version).equals(known)
+                        ? response
+                        : response.withBody(
+                                body.apply(new DataVersion(0, context.clock().wallMs(), version))));
+    }
+
+    public void systemTopics(RemotingChannel channel, RemotingCommand request) {
+        channel.respond(
+                request.response(ResponseCode.SUCCESS)
+                        .withBody(NameList.topics(Names.systemTopics())));
+    }
+
+    public void putGroup(RemotingChannel channel, RemotingCommand request) {
+        putGroup(
+                SubscriptionGroupConfig.decode(request.bodyBytes()),
+                Refusals.answer(channel, request));
+    }
+
+    public void putGroups(RemotingChannel channel, RemotingCommand request) {
+        List<SubscriptionGroupConfig> groups =
+                SubscriptionGroupConfig.decodeList(request.bodyBytes());
+        Completion answer = answer(groups.size(), channel, request);
+        groups.forEach(group -> putGroup(group, answer));
+    }
+
+    private void putGroup(SubscriptionGroupConfig config, Completion completion) {
+        ConsumerGroupSettings before = context.view().group(config.groupName());
+        ConsumerGroupSettings defaults =
+                before == null ? ConsumerGroupSettings.defaults(config.groupName()) : before;
+        context.engine()
+                .putGroup(
+                        new ConsumerGroupSettings(
+                                config.groupName(),
+                                config.consumeEnable(),
+                                config.consumeFromMinEnable(),
+                                config.consumeBroadcastEnable(),
+                                config.consumeMessageOrderly(),
+                                Math.max(1, config.retryQueueNums()),
+                                config.retryMaxTimes(),
+                                config.notifyConsumerIdsChangedEnable(),
+                                defaults.consumeTimeoutMinutes(),
+                                defaults.systemFlag()),
+                        completion);
+    }
+
+    public void deleteGroup(RemotingChannel channel, RemotingCommand request) {
+        DeleteGroupRequestHeader header = DeleteGroupRequestHeader.decode(request);
+        context.engine()
+                .deleteGroup(
+                        header.groupName(),
+                        header.cleanOffset(),
+                        Refusals.answer(channel, request));
+    }
+
+    public void group(RemotingChannel channel, RemotingCommand request) {
+        String name = request.requiredText("group");
+        ConsumerGroupSettings group = context.view().group(name);
+        if (group == null) {
+            throw new WireException(
+                    ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                    "consumer group " + BrokerContext.shown(name) + " does not exist");
+        }
+        channel.respond(request.response(ResponseCode.SUCCESS).withBody(config(group).encode()));
+    }
+
+    public void groups(RemotingChannel channel, RemotingCommand request) {
+        table(
+                channel,
+                request,
+                version -> {
+                    Map<String, SubscriptionGroupConfig> configs = new TreeMap<>();
+                    context.view()
+                            .groups()
+                            .forEach(group -> configs.put(group.name(), config(group)));
+                    return SubscriptionGroupConfig.encodeTable(configs, version);
+                });
+    }
+
+    private static TopicConfig config(TopicSettings topic) {
+        TopicConfig config =
+                new TopicConfig(
+                        topic.name(),
+                        topic.readQueues(),
+                        topic.writeQueues(),
+                        topic.permissions() & PERMISSIONS,
+                        topic.isOrdered());
+        return topic.isLocalFirst() ? config.with(TopicConfig.LOCAL_FIRST, "true") : config;
+    }
+
+    /** A legal name needs no escapes in JSON. */
+    private static SubscriptionGroupConfig config(ConsumerGroupSettings group) {
+        String json =
+                """
+                {"groupName":"%s","consumeEnable":%s,"consumeFromMinEnable":%s,\
+                "consumeBroadcastEnable":%s,"consumeMessageOrderly":%s,"retryQueueNums":%d,\
+                "retryMaxTimes":%d,"notifyConsumerIdsChangedEnable":%s}\
+                """
+                        .formatted(
+                                group.name(),
+                                group.isEnabled(),
+                                group.isFromMinEnabled(),
+                                group.mayBroadcast(),
+                                group.isOrderly(),
+                                group.retryQueues(),
+                                group.retriesMax(),
+                                group.notifiesChanges());
+        return SubscriptionGroupConfig.decode(json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private record TopicMade(Completion completion) implements Reply<TopicSettings> {
+        @Override
+        public void done(TopicSettings result) {
+            completion.committed();
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            completion.refused(refusal);
+        }
+    }
+}

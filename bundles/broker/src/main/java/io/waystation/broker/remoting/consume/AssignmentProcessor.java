@@ -1,0 +1,173 @@
+package io.waystation.broker.remoting.consume;
+
+import io.waystation.broker.group.Names;
+import io.waystation.broker.group.RequestMode;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.session.Member;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.route.TopicRoute;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.body.MessageRequestMode;
+import io.waystation.wire.body.QueryAssignmentRequest;
+import io.waystation.wire.body.QueryAssignmentResponse;
+import io.waystation.wire.body.QueueData;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * Tells consumers who leave it to the server which queues of a topic are theirs, in all broker
+ * groups that have it: by POP all of them together or with some neighbours, by pull each some. On
+ * I/O threads.
+ */
+public final class AssignmentProcessor {
+    private final BrokerContext context;
+    private final Sessions sessions;
+
+    public AssignmentProcessor(BrokerContext context, Sessions sessions) {
+        this.context = context;
+        this.sessions = sessions;
+    }
+
+    public void setMode(RemotingChannel channel, RemotingCommand request) {
+        MessageRequestMode body = MessageRequestMode.decode(request.bodyBytes());
+        boolean isPop = body.mode().equals("POP");
+        if (!Names.isLegalGroup(body.consumerGroup()) || !(isPop || body.mode().equals("PULL"))) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER, "a legal group asks by PULL or by POP");
+        }
+        if (Names.isRetry(body.topic())) {
+            throw new WireException(
+                    ResponseCode.NO_PERMISSION, "retry topics are always asked by PULL");
+        }
+        context.topic(body.topic());
+        PopProcessor.checkNames(body.consumerGroup(), body.topic());
+        context.engine()
+                .pops()
+                .putRequestMode(
+                        new RequestMode(
+                                body.consumerGroup(), body.topic(), isPop, body.popShareQueueNum()),
+                        Refusals.answer(channel, request));
+    }
+
+    public void query(RemotingChannel channel, RemotingCommand request) {
+        QueryAssignmentRequest body = QueryAssignmentRequest.decode(request.bodyBytes());
+        List<MessageQueue> all = queues(body.topic());
+        RequestMode mode = context.view().requestMode(body.consumerGroup(), body.topic());
+        boolean isPop = mode != null && mode.isPop();
+        int sharedQueues = mode == null ? 0 : mode.sharedQueues();
+        List<MessageQueue> own;
+        if (body.messageModel().equals("BROADCASTING")) {
+            own = all;
+        } else if (isPop && sharedQueues <= 0) {
+            own = everyQueueOfEachGroup(all);
+        } else {
+            own = share(body, sharers(channel, request, body), all, isPop ? sharedQueues : 0);
+        }
+        channel.respond(
+                request.response(ResponseCode.SUCCESS)
+                        .withBody(
+                                own == null
+                                        ? QueryAssignmentResponse.encodeUnknown()
+                                        : new QueryAssignmentResponse(own, isPop).encode()));
+    }
+
+    /**
+     * All that consumers can read, of every broker group, in the order in which clients sort them.
+     *
+     * @throws WireException (17) when no group has the topic
+     */
+    private List<MessageQueue> queues(String topic) {
+        Map<GroupName, TopicRoute> groups = context.routes().queues(topic);
+        if (groups.isEmpty()) {
+            throw BrokerContext.noTopic(topic);
+        }
+        List<MessageQueue> queues = new ArrayList<>();
+        groups.forEach(
+                (group, route) -> {
+                    if ((route.permissions() & QueueData.PERM_READ) != 0) {
+                        for (int id = 0; id < route.readQueues(); id++) {
+                            queues.add(new MessageQueue(topic, group.value(), id));
+                        }
+                    }
+                });
+        return queues;
+    }
+
+    private static List<MessageQueue> everyQueueOfEachGroup(List<MessageQueue> all) {
+        return all.stream()
+                .map(
+                        queue ->
+                                new MessageQueue(
+                                        queue.topic(),
+                                        queue.brokerName(),
+                                        QueryAssignmentResponse.ALL_QUEUES))
+                .distinct()
+                .toList();
+    }
+
+    private List<String> sharers(
+            RemotingChannel channel, RemotingCommand request, QueryAssignmentRequest body) {
+        return sessions.sharers(channel, request, body.consumerGroup()).stream()
+                .map(Member::clientId)
+                .toList();
+    }
+
+    /**
+     * What a member gets of the queues, and with it what some members behind it get.
+     *
+     * @return null when it is not known: the member keeps what it has, and asks again
+     */
+    private @Nullable List<MessageQueue> share(
+            QueryAssignmentRequest body,
+            List<String> members,
+            List<MessageQueue> all,
+            int further) {
+        int self = members.indexOf(body.clientId());
+        if (sessions.mayLackMembers(body.consumerGroup()) || self < 0) {
+            // Heartbeats are still to come.
+            return null;
+        }
+        int count = members.size();
+        if (further > 0 && further >= count - 1) {
+            return everyQueueOfEachGroup(all);
+        }
+        if (further > 0 && count > all.size()) {
+            // Nobody is left without a queue where queues can be shared.
+            return all.isEmpty() ? all : List.of(all.get(self % all.size()));
+        }
+        return IntStream.rangeClosed(self, self + further)
+                .flatMap(member -> share(body.strategyName(), all.size(), member % count, count))
+                .mapToObj(all::get)
+                .toList();
+    }
+
+    /** The queues of one of some members, as clients would share them out themselves. */
+    private static IntStream share(String strategy, int queues, int self, int members) {
+        return switch (strategy) {
+            case "AVG" -> {
+                int larger = queues % members;
+                int size = queues / members;
+                int first = self * size + Math.min(self, larger);
+                yield IntStream.range(first, first + size + (self < larger ? 1 : 0));
+            }
+            case "AVG_BY_CIRCLE" ->
+                    IntStream.iterate(self, queue -> queue < queues, queue -> queue + members);
+            default ->
+                    // The client goes on by itself, with the strategy it has.
+                    throw new WireException(
+                            ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                            "queues are not shared out by " + BrokerContext.shown(strategy));
+        };
+    }
+}

@@ -1,0 +1,141 @@
+package io.waystation.broker.remoting.consume;
+
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.Names;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.Reply;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.session.ConsumerSession;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.LockBatchRequest;
+import io.waystation.wire.body.LockBatchResponse;
+import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Answers orderly consumers who lock their queues. On I/O threads. */
+public final class LockProcessor {
+    private static final int CLIENT_ID_CHARS_MAX = 1_024;
+
+    private final BrokerContext context;
+    private final Sessions sessions;
+
+    public LockProcessor(BrokerContext context, Sessions sessions) {
+        this.context = context;
+        this.sessions = sessions;
+    }
+
+    public void lock(RemotingChannel channel, RemotingCommand request) {
+        LockBatchRequest body = decode(request);
+        ConsumerSession session = sessions.consumers(body.consumerGroup());
+        if (session != null) {
+            session.locked(context.clock().monotonicNs());
+        }
+        Map<Long, MessageQueue> queues = known(body);
+        if (session != null && !sessions.serves(channel, request, body.consumerGroup())) {
+            queues.keySet().forEach(queue -> session.keptOut().keepOut(channel, queue));
+            context.engine()
+                    .unlock(
+                            body.consumerGroup(),
+                            body.clientId(),
+                            names(queues),
+                            new NoLocks(channel, request));
+            return;
+        }
+        context.engine()
+                .lock(
+                        body.consumerGroup(),
+                        body.clientId(),
+                        names(queues),
+                        new LockReply(channel, request, queues));
+    }
+
+    public void unlock(RemotingChannel channel, RemotingCommand request) {
+        LockBatchRequest body = decode(request);
+        context.engine()
+                .unlock(
+                        body.consumerGroup(),
+                        body.clientId(),
+                        names(known(body)),
+                        Refusals.answer(channel, request));
+    }
+
+    private static LockBatchRequest decode(RemotingCommand request) {
+        LockBatchRequest body = LockBatchRequest.decode(request.bodyBytes());
+        if (!Names.isLegalGroup(body.consumerGroup())
+                || body.clientId().isEmpty()
+                || body.clientId().length() > CLIENT_ID_CHARS_MAX) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER, "illegal consumer group or client id");
+        }
+        return body;
+    }
+
+    /** The queues that are this group's, by their names in its log. */
+    private Map<Long, MessageQueue> known(LockBatchRequest body) {
+        Map<Long, MessageQueue> known = new LinkedHashMap<>();
+        for (MessageQueue queue : body.queues()) {
+            TopicSettings topic = context.view().topic(queue.topic());
+            if (topic != null
+                    && queue.brokerName().equals(context.group())
+                    && queue.queueId() >= 0
+                    && queue.queueId() < topic.readQueues()) {
+                known.put(topic.queue(queue.queueId()), queue);
+            }
+        }
+        return known;
+    }
+
+    private static long[] names(Map<Long, MessageQueue> queues) {
+        return queues.keySet().stream().mapToLong(Long::longValue).toArray();
+    }
+
+    /** Another zone is served: the client no longer holds what it may have held. */
+    private record NoLocks(RemotingChannel channel, RemotingCommand request) implements Completion {
+
+        @Override
+        public void committed() {
+            channel.respond(
+                    request.response(ResponseCode.SUCCESS)
+                            .withBody(new LockBatchResponse(Set.of()).encode()));
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            channel.respond(Refusals.response(request, refusal));
+        }
+    }
+
+    private record LockReply(
+            RemotingChannel channel, RemotingCommand request, Map<Long, MessageQueue> queues)
+            implements Reply<long[]> {
+
+        @Override
+        public void done(long[] held) {
+            Set<MessageQueue> locked = new LinkedHashSet<>();
+            for (long queue : held) {
+                MessageQueue found = queues.get(queue);
+                if (found != null) {
+                    locked.add(found);
+                }
+            }
+            channel.respond(
+                    request.response(ResponseCode.SUCCESS)
+                            .withBody(new LockBatchResponse(locked).encode()));
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            channel.respond(Refusals.response(request, refusal));
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package io.waystation.broker.remoting.consume;
+
+import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.group.Names;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.YoungQueues;
+import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.session.ConsumerSession;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.spi.store.QueueIndex;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.header.ConsumerOffsetQueryHeader;
+import io.waystation.wire.header.ConsumerOffsetUpdateHeader;
+import io.waystation.wire.header.QueueRequestHeader;
+import io.waystation.wire.header.SearchOffsetRequestHeader;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.util.function.ToLongFunction;
+
+/** Answers requests about offsets: of consumer groups and of queues. Thread-safe. */
+public final class OffsetProcessor {
+
+    private static final String OFFSET = "offset";
+
+    private final BrokerContext context;
+    private final Sessions sessions;
+    private final long appendedAtStart;
+
+    public OffsetProcessor(BrokerContext context, Sessions sessions) {
+        this.context = context;
+        this.sessions = sessions;
+        appendedAtStart = context.engine().status().appendedPosition();
+    }
+
+    public void query(RemotingChannel channel, RemotingCommand request) {
+        ConsumerOffsetQueryHeader header = ConsumerOffsetQueryHeader.decode(request);
+        if (!isUpToDate() && !hasOffset(header)) {
+            ClientCompatibility.fail(
+                    channel,
+                    request,
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "this replica is not up to date and may lack the offset");
+            return;
+        }
+        TopicSettings topic = context.topicWithQueue(header.topic(), header.queueId());
+        long offset = context.view().offset(header.consumerGroup(), topic.queue(header.queueId()));
+        if (offset >= 0) {
+            channel.respond(request.response(ResponseCode.SUCCESS).add(OFFSET, offset));
+            return;
+        }
+        QueueIndex queue = context.view().queue(topic, header.queueId());
+        if (!header.setZeroIfNotFound()) {
+            channel.respond(unknown(request));
+        } else {
+            context.read(
+                    channel,
+                    request,
+                    () ->
+                            channel.respond(
+                                    startsAtFirst(header.consumerGroup(), queue)
+                                            ? request.response(ResponseCode.SUCCESS)
+                                                    .add(OFFSET, queue.minOffset())
+                                            : unknown(request)));
+        }
+    }
+
+    /** Whether an offset or a topic that is missing here does not exist. */
+    private boolean isUpToDate() {
+        GroupStatus status = context.engine().status();
+        return status.role() == GroupStatus.Role.MASTER
+                || (status.master() != null
+                        && status.inSync().contains(context.options().node())
+                        && status.committedPosition() >= appendedAtStart);
+    }
+
+    private boolean hasOffset(ConsumerOffsetQueryHeader header) {
+        TopicSettings topic = context.view().topic(header.topic());
+        return topic != null
+                && header.queueId() >= 0
+                && header.queueId() < Math.max(topic.readQueues(), topic.writeQueues())
+                && context.view().offset(header.consumerGroup(), topic.queue(header.queueId()))
+                        >= 0;
+    }
+
+    private static RemotingCommand unknown(RemotingCommand request) {
+        return request.response(
+                ResponseCode.QUERY_NOT_FOUND, "the consumer group has no offset here yet");
+    }
+
+    /**
+     * A push consumer also gets the start of an empty queue: it would otherwise request the maximum
+     * offset next, and skip what has arrived in between. Other consumers show applications the
+     * result.
+     */
+    private boolean startsAtFirst(String group, QueueIndex queue) {
+        ConsumerSession session = sessions.consumers(group);
+        boolean isPush =
+                session != null && session.data().consumeType().equals("CONSUME_PASSIVELY");
+        return (isPush || queue.minOffset() < queue.nextOffset())
+                && YoungQueues.isYoung(queue, context.view().storeStatus());
+    }
+
+    public void update(RemotingChannel channel, RemotingCommand request) {
+        ConsumerOffsetUpdateHeader header = ConsumerOffsetUpdateHeader.decode(request);
+        TopicSettings topic = context.topicWithQueue(header.topic(), header.queueId());
+        if (header.commitOffset() < 0 || !Names.isLegalGroup(header.consumerGroup())) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "an offset is not negative, and a consumer group has a legal name");
+        }
+        long queue = topic.queue(header.queueId());
+        if (!sessions.mayCommit(
+                channel, request, header.consumerGroup(), queue, header.commitOffset())) {
+            channel.respond(request.response(ResponseCode.SUCCESS));
+            return;
+        }
+        context.engine()
+                .updateOffsets(
+                        header.consumerGroup(),
+                        new long[] {queue},
+                        new long[] {header.commitOffset()},
+                        Refusals.answer(channel, request));
+    }
+
+    public void max(RemotingChannel channel, RemotingCommand request) {
+        channel.respond(
+                request.response(ResponseCode.SUCCESS).add(OFFSET, queue(request).nextOffset()));
+    }
+
+    public void min(RemotingChannel channel, RemotingCommand request) {
+        channel.respond(
+                request.response(ResponseCode.SUCCESS).add(OFFSET, queue(request).minOffset()));
+    }
+
+    private QueueIndex queue(RemotingCommand request) {
+        QueueRequestHeader header = QueueRequestHeader.decode(request);
+        TopicSettings topic = context.topicWithQueue(header.topic(), header.queueId());
+        return context.view().queue(topic, header.queueId());
+    }
+
+    public void search(RemotingChannel channel, RemotingCommand request) {
+        SearchOffsetRequestHeader header = SearchOffsetRequestHeader.decode(request);
+        TopicSettings topic = context.topicWithQueue(header.topic(), header.queueId());
+        QueueIndex queue = context.view().queue(topic, header.queueId());
+        boolean isUpper = header.boundaryType().equalsIgnoreCase("UPPER");
+        context.read(
+                channel,
+                request,
+                () -> {
+                    long time = header.timestampMs();
+                    long offset =
+                            isUpper && time != Long.MAX_VALUE
+                                    ? Math.max(
+                                            queue.before(queue.offsetAt(time + 1)),
+                                            queue.minOffset())
+                                    : queue.offsetAt(time);
+                    channel.respond(request.response(ResponseCode.SUCCESS).add(OFFSET, offset));
+                });
+    }
+
+    public void earliestTime(RemotingChannel channel, RemotingCommand request) {
+        QueueIndex queue = queue(request);
+        context.read(
+                channel,
+                request,
+                () ->
+                        channel.respond(
+                                request.response(ResponseCode.SUCCESS)
+                                        .add(
+                                                "timestamp",
+                                                first(queue, StoredMessage::storeTimestamp))));
+    }
+
+    /** Something of the first message of a queue; -1 when there is none. */
+    private static long first(QueueIndex queue, ToLongFunction<StoredMessage> what) {
+        return at(queue, queue.minOffset(), what);
+    }
+
+    /** Something of the message at an offset; -1 when there is none. */
+    public static long at(QueueIndex queue, long offset, ToLongFunction<StoredMessage> what) {
+        long[] found = {-1};
+        queue.read(
+                offset,
+                new QueueIndex.Limits(1, 1, 1),
+                tags -> true,
+                (at, message) -> {
+                    found[0] =
+                            what.applyAsLong(new StoredMessage().wrap(message, message.position()));
+                    return true;
+                });
+        return found[0];
+    }
+}

@@ -1,0 +1,231 @@
+package io.waystation.broker.remoting.consume;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.waystation.broker.filter.MessageFilter;
+import io.waystation.broker.group.PopCommand;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.broker.limits.PropertyLimit;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.stats.Traffic;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.header.PopResponseHeader;
+import io.waystation.wire.message.MessageWriter;
+import io.waystation.wire.message.PopCheck;
+import io.waystation.wire.message.PropertiesWriter;
+import io.waystation.wire.message.PropertyName;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+
+/** A request by POP that waits for its answer. For one thread at a time. */
+final class PendingPop extends PopCommand {
+    /** Room for an answer full of messages that are as long as the first; within these bounds. */
+    private static final int ROOM_BYTES_MIN = 4_096;
+
+    private static final int ROOM_BYTES_MAX = 128 << 10;
+
+    private final Origin origin;
+    private final MessageFilter filter;
+    private final Map<Queue, List<Long>> offsets = new LinkedHashMap<>();
+
+    /** Messages that come back: they are rewritten when the time of their receipts is known. */
+    private final List<Returned> returned = new ArrayList<>();
+
+    private final StringBuilder attemptsBefore = new StringBuilder();
+    private ByteBuf body = Unpooled.EMPTY_BUFFER;
+    private long takenBytes;
+
+    /**
+     * Whom to answer.
+     *
+     * @param isServed whether no other zone is, now
+     */
+    record Origin(
+            RemotingChannel channel,
+            RemotingCommand request,
+            BrokerContext context,
+            BooleanSupplier isServed) {}
+
+    private record Queue(boolean isRetry, int queueId) {
+        String retryMark() {
+            return isRetry ? PopCheck.RETRY : PopCheck.NORMAL;
+        }
+    }
+
+    private record Returned(Queue queue, StoredMessage message) {}
+
+    PendingPop(Origin origin, Wanted wanted, MessageFilter filter) {
+        super(wanted);
+        this.origin = origin;
+        this.filter = filter;
+    }
+
+    @Override
+    protected IntPredicate tags() {
+        return filter;
+    }
+
+    @Override
+    protected boolean wants(ByteBuffer message) {
+        return filter.passes(message);
+    }
+
+    @Override
+    protected void take(Place place, int attempts, ByteBuffer stored) {
+        ByteBuffer message = ClientCompatibility.decodable(stored, origin.request);
+        takenBytes += message.remaining();
+        origin.channel.flow().addResponseBytes(message.remaining());
+        Queue queue = new Queue(place.isRetry(), place.queueId());
+        offsets.computeIfAbsent(queue, q -> new ArrayList<>()).add(place.offset());
+        if (place.isRetry()) {
+            ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message).flip();
+            returned.add(new Returned(queue, new StoredMessage().wrap(copy, 0)));
+            return;
+        }
+        if (attempts > 0) {
+            attemptsBefore
+                    .append(attemptsBefore.isEmpty() ? "" : ";")
+                    .append(queue.retryMark())
+                    .append(" qo" + place.queueId() + "%" + place.offset() + " " + attempts);
+        }
+        write(message);
+    }
+
+    private void write(ByteBuffer message) {
+        if (body.capacity() == 0) {
+            long full = (long) message.remaining() * wanted().messagesMax();
+            body =
+                    PooledByteBufAllocator.DEFAULT.directBuffer(
+                            Math.clamp(full, ROOM_BYTES_MIN, ROOM_BYTES_MAX));
+        }
+        body.writeBytes(message);
+    }
+
+    @Override
+    protected boolean read(Runnable task) {
+        return origin.context.readers().execute(task);
+    }
+
+    @Override
+    protected boolean hasRoom() {
+        return origin.channel.flow().hasRoom();
+    }
+
+    @Override
+    protected boolean whenRoom(Runnable task) {
+        return origin.channel
+                .flow()
+                .defer(
+                        this::read,
+                        () -> {
+                            if (isGone()) {
+                                nothing(false);
+                            } else {
+                                task.run();
+                            }
+                        });
+    }
+
+    private void releaseMemory() {
+        origin.channel.flow().addResponseBytes(-takenBytes);
+        takenBytes = 0;
+    }
+
+    @Override
+    protected boolean isGone() {
+        return !origin.channel.isOpen() || isKeptOut();
+    }
+
+    /** Whether the messages are another zone's now. */
+    boolean isKeptOut() {
+        return !origin.isServed.getAsBoolean();
+    }
+
+    @Override
+    public void committed() {
+        int messages = offsets.values().stream().mapToInt(List::size).sum();
+        Traffic traffic = origin.context.traffic();
+        traffic.read(wanted().topic(), wanted().group(), messages);
+        traffic.zones().read(origin.channel, origin.request, wanted().topic(), messages);
+        returned.forEach(each -> write(rewritten(each)));
+        RemotingCommand response = response(ResponseCode.SUCCESS, popTimeMs(), remaining());
+        List<PopResponseHeader.Offsets> queues = new ArrayList<>();
+        offsets.forEach(
+                (queue, of) ->
+                        queues.add(
+                                new PopResponseHeader.Offsets(
+                                        queue.retryMark(), queue.queueId, of)));
+        String attempts = attemptsBefore.isEmpty() ? null : attemptsBefore.toString();
+        origin.channel.respond(
+                PopResponseHeader.writeOffsets(response, queues, attempts).withBody(body));
+        releaseMemory();
+    }
+
+    @Override
+    protected void nothing(boolean isFull) {
+        int code = isFull ? ResponseCode.POLLING_FULL : ResponseCode.POLLING_TIMEOUT;
+        origin.channel.respond(response(code, 0, 0));
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        body.release();
+        releaseMemory();
+        origin.channel.respond(Refusals.response(origin.request, refusal));
+    }
+
+    private RemotingCommand response(int code, long timeMs, long rest) {
+        return PopResponseHeader.writeRest(
+                PopResponseHeader.write(
+                        origin.request.response(code),
+                        timeMs,
+                        wanted().invisibleMs(),
+                        reviveQueue()),
+                rest);
+    }
+
+    private int reviveQueue() {
+        return wanted().isOrdered() ? PopCheck.ORDERED_QUEUE : 0;
+    }
+
+    /** As one of the topic that was asked for, with its receipt. */
+    private ByteBuffer rewritten(Returned each) {
+        PopCheck check =
+                new PopCheck(
+                        popTimeMs(),
+                        wanted().invisibleMs(),
+                        reviveQueue(),
+                        PopCheck.RETRY,
+                        origin.context.group(),
+                        each.queue.queueId);
+        List<Long> ofQueue = offsets.getOrDefault(each.queue, List.of());
+        String receipt = check.at(ofQueue.getFirst(), each.message.queueOffset()).encode();
+        PropertiesWriter properties =
+                new PropertiesWriter()
+                        .load(each.message.propertiesBytes())
+                        .put(PropertyName.POP_CK, receipt);
+        MessageWriter writer = new MessageWriter().copy(each.message);
+        if (properties.length() <= PropertyLimit.BYTES_MAX) {
+            writer.topic(wanted().topic());
+        } else {
+            // No room for the receipt: clients derive it from the name of the retry topic.
+            properties.remove(PropertyName.POP_CK);
+        }
+        writer.properties(PropertyLimit.fit(properties.view()));
+        ByteBuffer out = ByteBuffer.allocate(writer.size());
+        writer.write(out);
+        return out.flip();
+    }
+}

@@ -1,0 +1,227 @@
+package io.waystation.broker.remoting.consume;
+
+import io.waystation.broker.filter.MessageFilter;
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.Names;
+import io.waystation.broker.group.PopCommand;
+import io.waystation.broker.group.PopReceipt;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.Reply;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.CompletionBarrier;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.BatchAck;
+import io.waystation.wire.body.SubscriptionData;
+import io.waystation.wire.header.AckRequestHeader;
+import io.waystation.wire.header.PopRequestHeader;
+import io.waystation.wire.header.PopResponseHeader;
+import io.waystation.wire.message.MessageFormatException;
+import io.waystation.wire.message.PopCheck;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** Takes requests of consumers by POP, and what they say of the messages. On I/O threads. */
+public final class PopProcessor {
+    private static final int MESSAGES_MAX = 256;
+
+    /** Clients take no frame above 16 MiB; the last message may go beyond this bound. */
+    private static final int BODY_BYTES_MAX = 4 << 20;
+
+    private static final long INVISIBLE_MS_MAX = TimeUnit.HOURS.toMillis(12);
+    private static final long WAIT_MS_MAX = 60_000;
+    private static final int RECEIPTS_MAX = 4_096;
+
+    private final BrokerContext context;
+    private final Sessions sessions;
+    private final StandbyPops keptOut;
+
+    public PopProcessor(BrokerContext context, Sessions sessions) {
+        this.context = context;
+        this.sessions = sessions;
+        keptOut = new StandbyPops(context.clock());
+    }
+
+    public void pop(RemotingChannel channel, RemotingCommand request) {
+        PopRequestHeader header = PopRequestHeader.decode(request);
+        if (!Names.isLegalGroup(header.consumerGroup())) {
+            throw new WireException(ResponseCode.INVALID_PARAMETER, "illegal consumer group");
+        }
+        TopicSettings topic = context.readable(header.consumerGroup(), header.topic());
+        checkNames(header.consumerGroup(), header.topic());
+        if (header.queueId() >= topic.readQueues()
+                || header.queueId() < PopCommand.ANY_QUEUE
+                || header.maxMsgNums() < 1
+                || header.invisibleMs() < 1) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "a queue of the topic, at least one message and some time are asked for");
+        }
+        PopCommand.Wanted wanted =
+                new PopCommand.Wanted(
+                        header.consumerGroup(),
+                        header.topic(),
+                        Names.popRetryTopic(header.consumerGroup(), header.topic()),
+                        header.queueId(),
+                        Math.min(header.maxMsgNums(), MESSAGES_MAX),
+                        channel.flow().responseBytes(BODY_BYTES_MAX),
+                        Math.min(header.invisibleMs(), INVISIBLE_MS_MAX),
+                        header.initMode() == 0,
+                        header.order(),
+                        Math.clamp(header.pollMs(), 0, WAIT_MS_MAX));
+        MessageFilter filter =
+                MessageFilter.of(
+                        header.topic(),
+                        orElse(header.expressionType(), SubscriptionData.TAG),
+                        orElse(header.expression(), SubscriptionData.ALL));
+        PendingPop pop =
+                new PendingPop(
+                        new PendingPop.Origin(
+                                channel,
+                                request,
+                                context,
+                                () -> sessions.serves(channel, request, header.consumerGroup())),
+                        wanted,
+                        filter);
+        if (pop.isKeptOut()) {
+            keptOut.add(pop);
+        } else {
+            context.engine().pops().pop(pop);
+        }
+    }
+
+    /** Answers those who were kept out, when their time is over or their zone's turn has come. */
+    public void expire() {
+        keptOut.look();
+    }
+
+    /** Answers everybody who was kept out; when the broker stops. */
+    public void close() {
+        keptOut.close();
+    }
+
+    /** Refuses a long group on a long dead-letter topic: its retries could not be stored. */
+    static void checkNames(String group, String topic) {
+        if (!Names.isRetry(topic) && !Names.isLegalTopic(Names.popRetryTopic(group, topic))) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "the names of consumer group and topic together are too long for POP");
+        }
+    }
+
+    private static String orElse(@Nullable String text, String ifEmpty) {
+        return text == null || text.isEmpty() ? ifEmpty : text;
+    }
+
+    public void acknowledge(RemotingChannel channel, RemotingCommand request) {
+        AckRequestHeader header = AckRequestHeader.decode(request);
+        PopReceipt receipt = receipt(header, check(header));
+        acknowledge(receipt.group(), List.of(receipt), Refusals.answer(channel, request));
+    }
+
+    public void acknowledgeBatch(RemotingChannel channel, RemotingCommand request) {
+        Map<String, List<PopReceipt>> byGroup = new TreeMap<>();
+        int count = 0;
+        for (BatchAck ack : BatchAck.decode(request.bodyBytes())) {
+            count += ack.count();
+            if (count > RECEIPTS_MAX) {
+                throw new WireException(
+                        ResponseCode.INVALID_PARAMETER, "more than " + RECEIPTS_MAX + " messages");
+            }
+            byGroup.computeIfAbsent(ack.consumerGroup(), group -> new ArrayList<>())
+                    .addAll(receipts(ack));
+        }
+        if (byGroup.isEmpty()) {
+            throw new WireException(ResponseCode.INVALID_PARAMETER, "nothing is acknowledged");
+        }
+        Completion answer =
+                new CompletionBarrier(byGroup.size(), Refusals.answer(channel, request));
+        byGroup.forEach((group, receipts) -> acknowledge(group, receipts, answer));
+    }
+
+    private void acknowledge(String group, List<PopReceipt> receipts, Completion completion) {
+        context.engine()
+                .pops()
+                .acknowledge(
+                        group,
+                        receipts,
+                        new Reply<>() {
+                            @Override
+                            public void done(Integer settled) {
+                                completion.committed();
+                            }
+
+                            @Override
+                            public void refused(Refusal refusal) {
+                                completion.refused(refusal);
+                            }
+                        });
+    }
+
+    public void changeInvisible(RemotingChannel channel, RemotingCommand request) {
+        AckRequestHeader header = AckRequestHeader.decode(request);
+        PopCheck check = check(header);
+        long invisibleMs = Math.clamp(header.invisibleMs(), 0, INVISIBLE_MS_MAX);
+        context.engine()
+                .pops()
+                .changeInvisible(
+                        receipt(header, check),
+                        invisibleMs,
+                        header.suspend(),
+                        new Reply<>() {
+                            @Override
+                            public void done(Long popTimeMs) {
+                                channel.respond(
+                                        PopResponseHeader.write(
+                                                request.response(ResponseCode.SUCCESS),
+                                                popTimeMs,
+                                                invisibleMs,
+                                                check.reviveQueue()));
+                            }
+
+                            @Override
+                            public void refused(Refusal refusal) {
+                                channel.respond(Refusals.response(request, refusal));
+                            }
+                        });
+    }
+
+    private static PopCheck check(AckRequestHeader header) {
+        try {
+            return PopCheck.decode(header.receipt());
+        } catch (MessageFormatException e) {
+            throw new WireException(ResponseCode.INVALID_PARAMETER, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private PopReceipt receipt(AckRequestHeader header, PopCheck check) {
+        TopicSettings topic = context.topicWithQueue(header.topic(), header.queueId());
+        return new PopReceipt(
+                header.consumerGroup(),
+                topic.queue(header.queueId()),
+                header.offset(),
+                check.popTimeMs());
+    }
+
+    private List<PopReceipt> receipts(BatchAck ack) {
+        boolean isRetry = !ack.retryMark().equals(PopCheck.NORMAL);
+        String name = isRetry ? Names.popRetryTopic(ack.consumerGroup(), ack.topic()) : ack.topic();
+        long queue = context.topicWithQueue(name, ack.queueId()).queue(ack.queueId());
+        List<PopReceipt> receipts = new ArrayList<>();
+        for (long offset : ack.offsets()) {
+            receipts.add(new PopReceipt(ack.consumerGroup(), queue, offset, ack.popTimeMs()));
+        }
+        return receipts;
+    }
+}

@@ -1,0 +1,154 @@
+package io.waystation.broker.remoting.consume;
+
+import io.waystation.broker.group.ConsumerGroupSettings;
+import io.waystation.broker.group.MessageDraft;
+import io.waystation.broker.group.Names;
+import io.waystation.broker.group.PopExpired;
+import io.waystation.broker.group.PopReceipt;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.Reply;
+import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.limits.SetAside;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.RetryDraft;
+import io.waystation.spi.store.QueueIndex;
+import io.waystation.wire.message.MessageProperties;
+import io.waystation.wire.message.PropertiesWriter;
+import io.waystation.wire.message.PropertyName;
+import io.waystation.wire.message.StoredMessage;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Lets messages come again that were popped and not acknowledged in time: from the retry topic of
+ * their group and topic, and past the group's limit from its dead letters. Thread-safe.
+ */
+public final class PopRedelivery {
+    private static final Logger LOG = LoggerFactory.getLogger(PopRedelivery.class);
+    private static final QueueIndex.Limits ONE = new QueueIndex.Limits(1, 1, 1);
+
+    /** Longer than the interval between attempts, each of which renews the alarm. */
+    private static final long ALARM_MS = 30_000;
+
+    private final BrokerContext context;
+
+    public PopRedelivery(BrokerContext context) {
+        this.context = context;
+    }
+
+    /** On the group's executor. When too much is to be read, it is told again later. */
+    public void expired(PopExpired expired) {
+        boolean isTaken = context.readers().execute(() -> redeliverOrReport(expired));
+        if (!isTaken) {
+            LOG.debug("{} waits for the disk", expired);
+        }
+    }
+
+    private void redeliverOrReport(PopExpired expired) {
+        try {
+            redeliver(expired);
+        } catch (RuntimeException e) {
+            LOG.debug("Failed to redeliver {}", expired, e);
+            report(expired.receipt().group(), e.toString());
+        }
+    }
+
+    private void report(String group, String cause) {
+        context.engine().alarms().ofMaster().raise(SetAside.popRetry(group, cause), ALARM_MS);
+    }
+
+    private void redeliver(PopExpired expired) {
+        PopReceipt receipt = expired.receipt();
+        StoredMessage stored = read(receipt);
+        if (stored == null) {
+            // Trimmed: nobody can have it any more.
+            context.engine().pops().acknowledge(receipt.group(), List.of(receipt), new GivenUp());
+        } else {
+            context.engine().pops().replace(receipt, message(expired, stored));
+        }
+    }
+
+    private @Nullable StoredMessage read(PopReceipt receipt) {
+        StoredMessage[] found = new StoredMessage[1];
+        context.view()
+                .queue(receipt.queue())
+                .read(
+                        receipt.offset(),
+                        ONE,
+                        tags -> true,
+                        (offset, message) -> {
+                            if (offset == receipt.offset()) {
+                                ByteBuffer copy = ByteBuffer.allocate(message.remaining());
+                                copy.put(message.duplicate()).flip();
+                                found[0] = new StoredMessage().wrap(copy, 0);
+                            }
+                            return true;
+                        });
+        return found[0];
+    }
+
+    private SendCommand message(PopExpired expired, StoredMessage stored) {
+        String group = expired.receipt().group();
+        boolean isDead =
+                expired.isDead()
+                        || (expired.isAttempt() && stored.reconsumeTimes() >= retriesMax(group));
+        PropertiesWriter properties = RetryDraft.properties(stored, isDead);
+        if (!MessageProperties.has(stored.propertiesBytes(), PropertyName.FIRST_POP_TIME)) {
+            properties.put(
+                    PropertyName.FIRST_POP_TIME, String.valueOf(expired.receipt().popTimeMs()));
+        }
+        String topic = isDead ? Names.deadLetterTopic(group) : retryTopic(group, stored.topic());
+        int times = stored.reconsumeTimes() + (expired.isAttempt() ? 1 : 0);
+        MessageDraft draft = RetryDraft.of(stored, topic, properties, times);
+        return new Replacement(group, topic, isDead ? 0 : SendCommand.ANY_QUEUE, draft);
+    }
+
+    private static String retryTopic(String group, String topic) {
+        return Names.isRetry(topic) ? topic : Names.popRetryTopic(group, topic);
+    }
+
+    private int retriesMax(String group) {
+        ConsumerGroupSettings settings = context.view().group(group);
+        return (settings == null ? ConsumerGroupSettings.defaults(group) : settings).retriesMax();
+    }
+
+    private final class Replacement extends SendCommand {
+        private final String group;
+
+        Replacement(String group, String topic, int queueId, MessageDraft draft) {
+            super(topic, queueId, 1, List.of(draft));
+            this.group = group;
+        }
+
+        @Override
+        public void committed() {
+            LOG.debug("A message that was not acknowledged went to {}", topic());
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            LOG.debug("A message did not go to {}: {}", topic(), refusal.text());
+            if (refusal.reason() == Refusal.Reason.NO_PERMISSION
+                    || refusal.reason() == Refusal.Reason.INVALID) {
+                report(group, refusal.text());
+            }
+        }
+    }
+
+    private static final class GivenUp implements Reply<Integer> {
+        @Override
+        public void done(Integer settled) {
+            LOG.warn("A message that was not acknowledged is there no more");
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            LOG.debug("A message is not given up: {}", refusal.text());
+        }
+    }
+}

@@ -1,0 +1,428 @@
+package io.waystation.broker.remoting.consume;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.waystation.broker.filter.MessageFilter;
+import io.waystation.broker.group.ConsumerGroupSettings;
+import io.waystation.broker.group.Names;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.consume.HeldPulls.Held;
+import io.waystation.broker.remoting.session.ConsumerSession;
+import io.waystation.broker.remoting.session.MissedHeartbeats;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.broker.stats.Traffic;
+import io.waystation.spi.store.QueueIndex;
+import io.waystation.spi.store.QueueIndex.Hole;
+import io.waystation.spi.store.QueueIndex.Limits;
+import io.waystation.spi.store.QueueIndex.QueueRead;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.SubscriptionData;
+import io.waystation.wire.header.PullRequestHeader;
+import io.waystation.wire.header.PullResponseHeader;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Answers pulls: at once, from a reader's thread when the disk is needed, or when messages arrive.
+ * Thread-safe.
+ */
+public final class PullProcessor {
+    private static final Logger LOG = LoggerFactory.getLogger(PullProcessor.class);
+    private static final int MESSAGES_MAX = 1_024;
+
+    /** Clients take no frame above 16 MiB; the first message is given even if it is larger. */
+    private static final int BODY_BYTES_MAX = 4 << 20;
+
+    /** Index entries looked at for one answer. */
+    private static final int SCANNED_MAX = 16_384;
+
+    private static final long HOLD_MS_MAX = 60_000;
+    private static final int FIRST_BYTES = 1_280;
+    private static final int FIRST_BYTES_MAX = 256 << 10;
+
+    /** So many are answered by whoever brings the messages; the rest by readers. */
+    private static final int WOKEN_AT_ONCE_MAX = 8;
+
+    private final BrokerContext context;
+    private final Sessions sessions;
+    private final MissedHeartbeats missed;
+
+    /** Wait for messages. */
+    private final HeldPulls held;
+
+    /** Wait for their zone's turn. */
+    private final HeldPulls keptOut;
+
+    public PullProcessor(BrokerContext context, Sessions sessions) {
+        this.context = context;
+        this.sessions = sessions;
+        missed = new MissedHeartbeats(sessions);
+        held = new HeldPulls(context.clock());
+        keptOut = new HeldPulls(context.clock());
+    }
+
+    public void pull(RemotingChannel channel, RemotingCommand request) {
+        PullRequestHeader header = PullRequestHeader.decode(request);
+        TopicSettings topic = checked(header);
+        MessageFilter filter = filter(channel, header);
+        if (header.commitsOffset() && header.commitOffset() >= 0) {
+            commitOffset(channel, request, topic, header);
+        }
+        QueueIndex queue = context.view().queue(topic, header.queueId());
+        Pull pull =
+                new Pull(
+                        channel,
+                        request,
+                        header,
+                        topic.queue(header.queueId()),
+                        queue,
+                        filter,
+                        false,
+                        false,
+                        untilNs(header));
+        long offset = header.queueOffset();
+        if (queue.isInMemory(offset)) {
+            answer(pull, offset);
+        } else if (!context.readers().execute(() -> answer(pull, offset))) {
+            busy(pull);
+        }
+    }
+
+    private long untilNs(PullRequestHeader header) {
+        long waitMs =
+                header.maySuspend() ? Math.clamp(header.suspendTimeoutMillis(), 0, HOLD_MS_MAX) : 0;
+        return context.clock().monotonicNs() + TimeUnit.MILLISECONDS.toNanos(waitMs);
+    }
+
+    /** Messages have come to a queue: answers who waits for them. On the group's executor. */
+    public void arrived(long queue) {
+        wake(held.take(queue));
+    }
+
+    private void wake(List<Held> woken) {
+        for (int i = 0; i < woken.size(); i++) {
+            Held each = woken.get(i);
+            if (i < WOKEN_AT_ONCE_MAX && each.pull().queue().isInMemory(each.offset())) {
+                answer(each.pull(), each.offset());
+            } else if (!context.readers().execute(() -> answer(each.pull(), each.offset()))) {
+                busy(each.pull());
+            }
+        }
+    }
+
+    /** Answers those whose time is over, or whose zone's turn has come. */
+    public void expire() {
+        held.expire(this::giveUp);
+        keptOut.expire(this::giveUp);
+        wake(keptOut.take(each -> isServed(each.pull())));
+    }
+
+    /** Answers everybody who waits; when the broker stops. */
+    public void close() {
+        held.drain(this::giveUp);
+        keptOut.drain(this::giveUp);
+    }
+
+    // --- checks
+
+    private TopicSettings checked(PullRequestHeader header) {
+        String group = header.consumerGroup();
+        if (header.commitsOffset()
+                ? !Names.isLegalGroup(group)
+                : group.length() > Names.GROUP_CHARS_MAX) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER, Names.illegalGroup(BrokerContext.shown(group)));
+        }
+        TopicSettings topic = context.readable(header.consumerGroup(), header.topic());
+        if (header.queueId() < 0 || header.queueId() >= topic.readQueues()) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "topic "
+                            + topic.name()
+                            + " has "
+                            + topic.readQueues()
+                            + " queues: there is no queue "
+                            + header.queueId());
+        }
+        if (header.wantsClassFilter()) {
+            throw new WireException(
+                    ResponseCode.SYSTEM_ERROR, "filtering by class is not supported");
+        }
+        return topic;
+    }
+
+    private MessageFilter filter(RemotingChannel channel, PullRequestHeader header) {
+        if (header.carriesSubscription()) {
+            String expression = header.subscription();
+            return MessageFilter.of(
+                    header.topic(),
+                    header.expressionType(),
+                    expression == null ? SubscriptionData.ALL : expression);
+        }
+        ConsumerSession session = sessions.consumers(header.consumerGroup());
+        if (session == null) {
+            throw new WireException(
+                    ResponseCode.SUBSCRIPTION_NOT_EXIST,
+                    "nobody of consumer group "
+                            + BrokerContext.shown(header.consumerGroup())
+                            + " is known here yet");
+        }
+        refuseForbiddenBroadcast(header, session);
+        ConsumerSession.Subscription subscription = session.subscription(header.topic());
+        if (subscription == null) {
+            throw new WireException(
+                    ResponseCode.SUBSCRIPTION_NOT_EXIST,
+                    "consumer group "
+                            + header.consumerGroup()
+                            + " does not subscribe to "
+                            + header.topic());
+        }
+        if (subscription.data().version() < header.subVersion()) {
+            if (!header.expressionType().equals(SubscriptionData.SQL92)) {
+                // Clients filter by tag themselves, so the new tags need not be known here.
+                return tagsHash -> true;
+            }
+            if (context.routes().queues(header.topic()).size() == 1) {
+                // Requests from several broker groups can block all callback threads of a client.
+                missed.ask(channel, header.consumerGroup());
+            }
+            throw new WireException(
+                    ResponseCode.SUBSCRIPTION_NOT_LATEST,
+                    "a newer subscription of " + header.consumerGroup() + " is on its way");
+        }
+        MessageFilter filter = subscription.filter();
+        // Once more for its complaint.
+        return filter == null ? MessageFilter.of(subscription.data()) : filter;
+    }
+
+    private void refuseForbiddenBroadcast(PullRequestHeader header, ConsumerSession session) {
+        ConsumerGroupSettings group = context.view().group(header.consumerGroup());
+        if (group != null
+                && !group.mayBroadcast()
+                && session.data().messageModel().equals("BROADCASTING")) {
+            throw new WireException(
+                    ResponseCode.NO_PERMISSION,
+                    "consumer group " + group.name() + " may not broadcast");
+        }
+    }
+
+    private void commitOffset(
+            RemotingChannel channel,
+            RemotingCommand request,
+            TopicSettings topic,
+            PullRequestHeader header) {
+        long queue = topic.queue(header.queueId());
+        String group = header.consumerGroup();
+        if (sessions.mayCommit(channel, request, group, queue, header.commitOffset())) {
+            context.engine().noteOffset(group, queue, header.commitOffset());
+        }
+    }
+
+    // --- answers
+
+    private void answer(Pull pull, long from) {
+        try {
+            read(pull, from);
+        } catch (RuntimeException e) {
+            // On the group's executor an exception would stop the group.
+            LOG.error("A pull from {} failed", pull.header().topic(), e);
+            pull.channel()
+                    .respond(
+                            pull.request()
+                                    .response(
+                                            ResponseCode.SYSTEM_ERROR,
+                                            "reading failed: " + e.getMessage()));
+        }
+    }
+
+    private boolean isServed(Pull pull) {
+        return sessions.serves(pull.channel(), pull.request(), pull.header().consumerGroup());
+    }
+
+    private void read(Pull pull, long from) {
+        ConsumerSession session = sessions.consumers(pull.header().consumerGroup());
+        if (session != null && !isServed(pull)) {
+            session.keptOut().keepOut(pull.channel(), pull.queueName());
+            if (!keptOut.hold(new Held(pull.held(), from))) {
+                nothing(pull, from);
+            }
+            return;
+        }
+        long next = goesOn(session, pull, from);
+        if (next == from) {
+            readFrom(pull, from);
+        } else {
+            respond(pull, ResponseCode.PULL_RETRY_IMMEDIATELY, next);
+        }
+    }
+
+    /** Further than it asks for when another zone was served meanwhile. */
+    private long goesOn(@Nullable ConsumerSession session, Pull pull, long from) {
+        if (session == null || session.keptOut().isEmpty()) {
+            return from;
+        }
+        String group = pull.header().consumerGroup();
+        return session.keptOut()
+                .goesOn(
+                        pull.channel(),
+                        pull.queueName(),
+                        from,
+                        context.view().offset(group, pull.queueName()));
+    }
+
+    private void readFrom(Pull pull, long from) {
+        QueueIndex queue = pull.queue();
+        long max = queue.nextOffset();
+        long min = queue.minOffset();
+        Hole hole = queue.holeFrom(from);
+        // A slave can be behind the replica that the consumer has read from.
+        if (from == max || (from > max && !context.engine().isMaster())) {
+            if (!hold(pull, from)) {
+                nothing(pull, from);
+            }
+        } else if (hole != null && from >= hole.start()) {
+            // Clients go on there at once; what they do about a moved offset takes them seconds.
+            respond(pull, ResponseCode.PULL_RETRY_IMMEDIATELY, hole.end());
+        } else if (from < min || from > max) {
+            respond(pull, ResponseCode.PULL_OFFSET_MOVED, from < min ? min : max);
+        } else if (pull.isAdmitted() || !pull.channel().flow().isCongested()) {
+            respondFound(pull, from, max);
+        } else if (!pull.channel()
+                .flow()
+                .defer(context.readers()::execute, () -> answer(pull.admitted(), from))) {
+            busy(pull);
+        }
+    }
+
+    private void respondFound(Pull pull, long from, long max) {
+        Found found = find(pull, from, max);
+        long next = found.read.nextOffset();
+        if (found.read.count() > 0) {
+            String topic = pull.header().topic();
+            Traffic traffic = context.traffic();
+            traffic.read(topic, pull.header().consumerGroup(), found.read.count());
+            traffic.zones().read(pull.channel(), pull.request(), topic, found.read.count());
+            RemotingCommand response =
+                    pull.request().response(ResponseCode.SUCCESS).withBody(found.body);
+            pull.channel()
+                    .respond(
+                            PullResponseHeader.write(
+                                    response, 0, next, pull.queue().minOffset(), max));
+            return;
+        }
+        found.body.release();
+        if (!pull.isHeld() || next != pull.queue().nextOffset() || !hold(pull, next)) {
+            respond(pull, ResponseCode.PULL_RETRY_IMMEDIATELY, next);
+        }
+    }
+
+    /**
+     * Lets a pull wait for messages from an offset on.
+     *
+     * @return false when it has to be answered
+     */
+    private boolean hold(Pull pull, long offset) {
+        if (!held.hold(new Held(pull.held(), offset))) {
+            return false;
+        }
+        if (pull.queue().nextOffset() > offset) {
+            // It came between the look at the queue and the hold, and may have woken nobody.
+            arrived(pull.queueName());
+        }
+        return true;
+    }
+
+    private void giveUp(Held over) {
+        nothing(over.pull(), over.offset());
+    }
+
+    /** Nothing is there that it wants, and it waits no longer. */
+    private void nothing(Pull pull, long offset) {
+        respond(
+                pull,
+                offset == pull.header().queueOffset()
+                        ? ResponseCode.PULL_NOT_FOUND
+                        : ResponseCode.PULL_RETRY_IMMEDIATELY,
+                offset);
+    }
+
+    private static void respond(Pull pull, int code, long next) {
+        QueueIndex queue = pull.queue();
+        pull.channel()
+                .respond(
+                        PullResponseHeader.write(
+                                pull.request().response(code),
+                                0,
+                                next,
+                                queue.minOffset(),
+                                queue.nextOffset()));
+    }
+
+    private static void busy(Pull pull) {
+        pull.channel()
+                .respond(
+                        pull.request()
+                                .response(
+                                        ResponseCode.SYSTEM_BUSY,
+                                        "too many reads wait for the disk"));
+    }
+
+    private record Found(QueueRead read, ByteBuf body) {}
+
+    private Found find(Pull pull, long from, long max) {
+        int messages = Math.clamp(pull.header().maxMsgNums(), 1, MESSAGES_MAX);
+        int bytes =
+                pull.channel()
+                        .flow()
+                        .responseBytes(Math.clamp(pull.header().maxMsgBytes(), 1, BODY_BYTES_MAX));
+        long expected = Math.min(messages, max - from) * FIRST_BYTES;
+        ByteBuf body =
+                PooledByteBufAllocator.DEFAULT.directBuffer(
+                        (int) Math.min(expected, FIRST_BYTES_MAX));
+        boolean isDone = false;
+        try {
+            QueueRead read =
+                    pull.queue()
+                            .read(
+                                    from,
+                                    new Limits(messages, bytes, SCANNED_MAX),
+                                    pull.filter(),
+                                    (offset, message) -> {
+                                        if (!pull.filter().passes(message)) {
+                                            return false;
+                                        }
+                                        append(
+                                                body,
+                                                ClientCompatibility.decodable(
+                                                        message, pull.request()));
+                                        return true;
+                                    });
+            isDone = true;
+            return new Found(read, body);
+        } finally {
+            if (!isDone) {
+                body.release();
+            }
+        }
+    }
+
+    private static void append(ByteBuf body, ByteBuffer message) {
+        int length = body.writerIndex() + message.remaining();
+        if (length > BODY_BYTES_MAX) {
+            // The allocator would round up to twice as much.
+            body.capacity(length);
+        }
+        body.writeBytes(message);
+    }
+}

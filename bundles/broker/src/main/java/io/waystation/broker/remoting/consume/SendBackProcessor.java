@@ -1,0 +1,147 @@
+package io.waystation.broker.remoting.consume;
+
+import io.waystation.broker.group.ConsumerGroupSettings;
+import io.waystation.broker.group.MessageDraft;
+import io.waystation.broker.group.Names;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.DeliveryTime;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.RetryDraft;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.header.SendBackRequestHeader;
+import io.waystation.wire.message.PropertyName;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Takes messages that a consumer could not deal with: they go to the group's retry topic after a
+ * while, and past the group's limit to its dead letters. On readers' threads.
+ */
+public final class SendBackProcessor {
+    private static final int FIRST_LEVEL = 3;
+
+    private final BrokerContext context;
+
+    public SendBackProcessor(BrokerContext context) {
+        this.context = context;
+    }
+
+    public void sendBack(RemotingChannel channel, RemotingCommand request) {
+        SendBackRequestHeader header = SendBackRequestHeader.decode(request);
+        if (!Names.isLegalGroup(header.group())) {
+            throw new WireException(ResponseCode.INVALID_PARAMETER, "illegal consumer group");
+        }
+        context.read(channel, request, () -> sendBack(channel, request, header));
+    }
+
+    private void sendBack(
+            RemotingChannel channel, RemotingCommand request, SendBackRequestHeader header) {
+        SendCommand[] command = new SendCommand[1];
+        boolean isFound =
+                context.view()
+                        .finder()
+                        .at(
+                                header.physicalOffset(),
+                                (offset, message) -> {
+                                    ByteBuffer copy = ByteBuffer.allocate(message.remaining());
+                                    copy.put(message.duplicate()).flip();
+                                    StoredMessage stored = new StoredMessage().wrap(copy, 0);
+                                    if (isOf(header.originTopic(), stored)) {
+                                        command[0] = command(channel, request, header, stored);
+                                    }
+                                    return true;
+                                });
+        if (isFound && command[0] != null) {
+            context.engine().send(command[0]);
+        } else {
+            ClientCompatibility.fail(
+                    channel,
+                    request,
+                    ResponseCode.SYSTEM_ERROR,
+                    "no message of that topic is at " + header.physicalOffset());
+        }
+    }
+
+    /** A consumer may read its topic, not what lies beside it in the log. */
+    private static boolean isOf(@Nullable String topic, StoredMessage stored) {
+        return topic == null
+                || topic.equals(stored.topic())
+                || topic.equals(stored.property(PropertyName.RETRY_TOPIC));
+    }
+
+    private SendCommand command(
+            RemotingChannel channel,
+            RemotingCommand request,
+            SendBackRequestHeader header,
+            StoredMessage stored) {
+        boolean isDead = header.delayLevel() < 0 || stored.reconsumeTimes() >= retriesMax(header);
+        String topic =
+                isDead ? Names.deadLetterTopic(header.group()) : Names.retryTopic(header.group());
+        MessageDraft draft =
+                RetryDraft.of(
+                                stored,
+                                topic,
+                                RetryDraft.properties(stored, isDead),
+                                stored.reconsumeTimes() + 1)
+                        .deliverAt(isDead ? DeliveryTime.NOW : deliverAtMs(header, stored));
+        int queueId = isDead ? 0 : SendCommand.ANY_QUEUE;
+        return new Retry(channel, request, topic, queueId, draft);
+    }
+
+    /** The more often it was tried, the later it comes again, unless the consumer says when. */
+    private long deliverAtMs(SendBackRequestHeader header, StoredMessage stored) {
+        int level =
+                header.delayLevel() > 0
+                        ? header.delayLevel()
+                        : Math.clamp(
+                                (long) FIRST_LEVEL + stored.reconsumeTimes(), 1, Integer.MAX_VALUE);
+        return context.clock().wallMs() + context.engine().setup().pending().levelMs(level);
+    }
+
+    private int retriesMax(SendBackRequestHeader header) {
+        if (header.maxReconsumeTimes() >= 0) {
+            return header.maxReconsumeTimes();
+        }
+        ConsumerGroupSettings group = context.view().group(header.group());
+        return group == null
+                ? ConsumerGroupSettings.defaults(header.group()).retriesMax()
+                : group.retriesMax();
+    }
+
+    private static final class Retry extends SendCommand {
+        private final RemotingChannel channel;
+        private final RemotingCommand request;
+
+        Retry(
+                RemotingChannel channel,
+                RemotingCommand request,
+                String topic,
+                int queueId,
+                MessageDraft draft) {
+            super(topic, queueId, 1, List.of(draft));
+            this.channel = channel;
+            this.request = request;
+        }
+
+        @Override
+        public void committed() {
+            channel.respond(request.response(ResponseCode.SUCCESS));
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            ClientCompatibility.fail(
+                    channel, request, Refusals.code(refusal.reason()), refusal.text());
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.waystation.broker.remoting.jms;
+
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.node.RoutePublisher;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.Term;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.route.TopicRoute;
+import io.waystation.wire.jms.JmsProtocol;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether this group is the JMS home, and publishes the route by which clients find it.
+ *
+ * <p>A group that stores JMS state is the home for good. Until one does, the first configured group
+ * offers itself. It accepts the first request only while it sees a master of every other group and
+ * none of them offers the route, so an unreachable home is never replaced, even if the
+ * configuration is reordered.
+ */
+public final class JmsHome {
+    private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final TopicRoute OFFERED =
+            new TopicRoute(JmsProtocol.HOME_TOPIC, 1, 0, TopicSettings.READ, 0);
+    private static final TopicRoute ESTABLISHED =
+            new TopicRoute(JmsProtocol.HOME_TOPIC, 1, 1, TopicSettings.READ, 0);
+
+    private final GroupName self;
+    private final List<GroupName> groups;
+    private final RouteRegistry routes;
+    private final BooleanSupplier hasState;
+    private final SerialExecutor executor;
+    private SerialExecutor.Scheduled nextCheck = () -> {};
+    private @Nullable TopicRoute published;
+
+    /**
+     * @param groups all groups of the cluster, in the configured order
+     */
+    public JmsHome(
+            GroupName self,
+            List<GroupName> groups,
+            RouteRegistry routes,
+            BooleanSupplier hasState,
+            SerialExecutor executor) {
+        this.self = self;
+        this.groups = groups;
+        this.routes = routes;
+        this.hasState = hasState;
+        this.executor = executor;
+    }
+
+    /** Returns a test of whether a group other than the given one has a topic. */
+    public static Predicate<String> isInOtherGroup(GroupName self, RouteRegistry routes) {
+        return topic -> !routes.queues(topic).keySet().stream().allMatch(self::equals);
+    }
+
+    /** Starts publishing. Call on the executor, before the master's address is published. */
+    public void start(Term term) {
+        stop();
+        published = null;
+        publish(term);
+    }
+
+    /** Stops publishing. Call on the executor. */
+    public void stop() {
+        nextCheck.cancel();
+    }
+
+    /** Returns why this group may not serve JMS now, or null if it may. Thread-safe. */
+    @Nullable String refusal() {
+        if (hasState.getAsBoolean()) {
+            return null;
+        }
+        if (!groups.getFirst().equals(self) || rivals().findAny().isPresent()) {
+            return "Group " + self + " is not the JMS home group";
+        }
+        for (GroupName group : groups) {
+            if (!group.equals(self)
+                    && routes.replicas(group).stream()
+                            .noneMatch(replica -> replica.brokerId() == RoutePublisher.MASTER_ID)) {
+                return "The first use of JMS requires a master in every broker group; "
+                        + group
+                        + " has none";
+            }
+        }
+        return null;
+    }
+
+    private void publish(Term term) {
+        TopicRoute wanted = hasState.getAsBoolean() ? ESTABLISHED : isCandidate() ? OFFERED : null;
+        if (wanted != null && !wanted.equals(published)) {
+            routes.publishTopics(self, term, List.of(wanted));
+        } else if (wanted == null && routes.queues(JmsProtocol.HOME_TOPIC).containsKey(self)) {
+            routes.withdrawTopics(self, term, List.of(JmsProtocol.HOME_TOPIC));
+        }
+        published = wanted;
+        nextCheck = executor.schedule(CHECK_INTERVAL_NS, () -> publish(term));
+    }
+
+    /** Where nodes disagree about the first group, the lowest name wins. */
+    private boolean isCandidate() {
+        return groups.getFirst().equals(self)
+                && rivals().noneMatch(
+                                rival ->
+                                        rival.getValue().equals(ESTABLISHED)
+                                                || rival.getKey().compareTo(self) < 0);
+    }
+
+    private Stream<Map.Entry<GroupName, TopicRoute>> rivals() {
+        return routes.queues(JmsProtocol.HOME_TOPIC).entrySet().stream()
+                .filter(entry -> !entry.getKey().equals(self));
+    }
+}

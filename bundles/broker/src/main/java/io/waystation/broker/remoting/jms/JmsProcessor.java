@@ -1,0 +1,96 @@
+package io.waystation.broker.remoting.jms;
+
+import io.waystation.broker.jms.JmsService;
+import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.session.JmsRequest;
+import io.waystation.spi.access.AccessRules;
+import io.waystation.spi.access.ClientAccess;
+import io.waystation.spi.access.ClientRights;
+import io.waystation.wire.Credentials;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.jms.JmsProtocol;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Decodes JMS requests and hands them to the {@link JmsService}. Runs on I/O threads. */
+public final class JmsProcessor {
+    private static final long UNANSWERED_BYTES_MAX = 64 << 20;
+    private static final int REQUEST_OVERHEAD_BYTES = 512;
+
+    private final JmsService service;
+    private final JmsHome home;
+    private final ClientAccess access;
+    private final AtomicLong unansweredBytes = new AtomicLong();
+
+    public JmsProcessor(JmsService service, JmsHome home, ClientAccess access) {
+        this.service = service;
+        this.home = home;
+        this.access = access;
+    }
+
+    public void handle(RemotingChannel channel, RemotingCommand request, JmsOperation operation) {
+        if (request.bodyLength() > JmsProtocol.REQUEST_BYTES_MAX) {
+            throw JmsError.LIMIT_EXCEEDED.exception(
+                    "The request exceeds " + JmsProtocol.REQUEST_BYTES_MAX + " bytes");
+        }
+        JmsChannel link = JmsChannel.of(channel);
+        String refusal =
+                unansweredBytes.get() > UNANSWERED_BYTES_MAX
+                        ? "Too many JMS requests are waiting for the log"
+                        : home.refusal();
+        if (refusal != null) {
+            channel.respond(request.response(JmsError.RECONNECT.code(), refusal));
+            link.close();
+            return;
+        }
+        JmsRequest decoded =
+                new JmsRequest(
+                        link, caller(request), operation, JmsFields.decode(request.bodyBytes()));
+        int bytes = request.bodyLength() + REQUEST_OVERHEAD_BYTES;
+        count(link, bytes);
+        service.submit(
+                decoded,
+                bytes,
+                new JmsService.Response() {
+                    @Override
+                    public void succeeded(JmsFields result) {
+                        count(link, -bytes);
+                        channel.respond(
+                                request.response(ResponseCode.SUCCESS).withBody(result.encode()));
+                    }
+
+                    @Override
+                    public void failed(WireException error) {
+                        count(link, -bytes);
+                        channel.respond(
+                                request.response(
+                                        error.responseCode(), String.valueOf(error.getMessage())));
+                    }
+                });
+    }
+
+    private void count(JmsChannel link, long bytes) {
+        unansweredBytes.addAndGet(bytes);
+        link.addUnanswered(bytes);
+    }
+
+    /** Returns the sender, whose signature the {@code AccessGate} has verified. */
+    private Caller caller(RemotingCommand request) {
+        AccessRules rules = access.rules();
+        if (!rules.isOn()) {
+            return Caller.UNRESTRICTED;
+        }
+        String accessKey = Credentials.accessKeyOf(request);
+        ClientRights user = accessKey == null ? null : rules.users().get(accessKey);
+        if (user == null) {
+            throw JmsError.SECURITY.exception("The request is not signed by a client user");
+        }
+        return new Caller(user);
+    }
+}

@@ -1,0 +1,108 @@
+package io.waystation.broker.remoting.produce;
+
+import io.waystation.broker.group.MessageDraft;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.stats.Traffic;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.header.SendRequestHeader;
+import io.waystation.wire.header.SendResponseHeader;
+import io.waystation.wire.message.HostAddress;
+import io.waystation.wire.message.OffsetMessageId;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** A send that waits for its answer; holds the request's body until then. */
+final class PendingSend extends SendCommand {
+    private final Origin origin;
+    private final long sinceNs;
+    private final int retainedBytes;
+
+    /**
+     * Whom to answer.
+     *
+     * @param uniqueKey the client's id of the message; null in a batch
+     * @param recallHandle by which a message that waits for its time is recalled; else null
+     */
+    record Origin(
+            RemotingChannel channel,
+            RemotingCommand request,
+            BrokerContext context,
+            @Nullable String uniqueKey,
+            @Nullable String recallHandle) {}
+
+    PendingSend(
+            Origin origin, String topic, SendRequestHeader header, List<MessageDraft> messages) {
+        super(
+                topic,
+                topic.equals(header.topic()) ? SendProcessor.queueId(header) : 0,
+                header.defaultTopicQueueNums(),
+                messages);
+        this.origin = origin;
+        retainedBytes = origin.request.bodyLength() + header.properties().remaining();
+        sinceNs = origin.context.clock().monotonicNs();
+    }
+
+    @Override
+    public void committed() {
+        release();
+        long waitedNs = origin.context.clock().monotonicNs() - sinceNs;
+        Traffic traffic = origin.context.traffic();
+        traffic.stored(topic(), messages().size(), waitedNs);
+        traffic.zones().written(origin.channel, origin.request, topic(), messages().size());
+        if (!origin.request.isOneWay()) {
+            origin.channel.respond(
+                    SendResponseHeader.write(
+                                    origin.request.response(ResponseCode.SUCCESS),
+                                    messageId(),
+                                    queueId(),
+                                    messages().get(0).queueOffset(),
+                                    origin.uniqueKey)
+                            .addIfPresent(SendResponseHeader.RECALL_HANDLE, origin.recallHandle));
+        }
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        release();
+        respondRefused(refusal);
+    }
+
+    /** Responds with a refusal without releasing the request. */
+    void respondRefused(Refusal refusal) {
+        origin.channel.respond(
+                SendResponseHeader.writeRefused(Refusals.response(origin.request, refusal)));
+    }
+
+    /** Keeps the request, within the node's memory budget, until the send is completed. */
+    void retain() {
+        origin.request.retain();
+        origin.channel.flow().addRequestBytes(retainedBytes);
+    }
+
+    private void release() {
+        origin.channel.flow().addRequestBytes(-retainedBytes);
+        origin.request.release();
+    }
+
+    private String messageId() {
+        List<MessageDraft> messages = messages();
+        HostAddress storeHost = origin.context.storeHost();
+        String first = OffsetMessageId.encode(storeHost, messages.get(0).position());
+        if (messages.size() == 1) {
+            return first;
+        }
+        StringBuilder ids = new StringBuilder(messages.size() * (first.length() + 1));
+        ids.append(first);
+        for (int i = 1; i < messages.size(); i++) {
+            ids.append(',').append(OffsetMessageId.encode(storeHost, messages.get(i).position()));
+        }
+        return ids.toString();
+    }
+}

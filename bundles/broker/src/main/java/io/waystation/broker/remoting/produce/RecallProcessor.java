@@ -1,0 +1,53 @@
+package io.waystation.broker.remoting.produce;
+
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.KeyHash;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.header.RecallRequestHeader;
+import io.waystation.wire.message.RecallHandle;
+import io.waystation.wire.net.RemotingChannel;
+
+/** Takes back messages that wait for their time. On I/O threads. */
+public final class RecallProcessor {
+    private final BrokerContext context;
+
+    public RecallProcessor(BrokerContext context) {
+        this.context = context;
+    }
+
+    public void recall(RemotingChannel channel, RemotingCommand request) {
+        RecallRequestHeader header = RecallRequestHeader.decode(request);
+        RecallHandle handle = RecallHandle.decode(header.recallHandle());
+        if (!handle.topic().equals(header.topic())
+                || !handle.brokerName().equals(context.group())) {
+            throw new WireException(
+                    ResponseCode.MESSAGE_ILLEGAL,
+                    "the recall handle is of another topic or broker group");
+        }
+        context.engine()
+                .pending()
+                .recall(
+                        handle.deliverAtMs(),
+                        KeyHash.of(handle.topic(), handle.uniqueKey()),
+                        new Recall(channel, request, handle));
+    }
+
+    private record Recall(RemotingChannel channel, RemotingCommand request, RecallHandle handle)
+            implements Completion {
+        @Override
+        public void committed() {
+            channel.respond(
+                    request.response(ResponseCode.SUCCESS).add("msgId", handle.uniqueKey()));
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            channel.respond(Refusals.response(request, refusal));
+        }
+    }
+}

@@ -1,0 +1,308 @@
+package io.waystation.broker.remoting.produce;
+
+import io.waystation.broker.group.ConsumerGroupSettings;
+import io.waystation.broker.group.KeyHash;
+import io.waystation.broker.group.MessageDraft;
+import io.waystation.broker.group.Names;
+import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.limits.PropertyLimit;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.DeliveryTime;
+import io.waystation.broker.remoting.PropertyScan;
+import io.waystation.broker.remoting.resend.SendDeduplicator;
+import io.waystation.broker.remoting.session.ClientSession;
+import io.waystation.broker.remoting.session.ConsumerSession;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.header.SendRequestHeader;
+import io.waystation.wire.header.SendResponseHeader;
+import io.waystation.wire.message.BatchBody;
+import io.waystation.wire.message.MessageFormatException;
+import io.waystation.wire.message.PropertiesWriter;
+import io.waystation.wire.message.PropertyName;
+import io.waystation.wire.message.RecallHandle;
+import io.waystation.wire.message.SysFlag;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32;
+
+/**
+ * Takes sends: checks what can be checked without the group's state, and hands them to the engine.
+ * On I/O threads.
+ */
+public final class SendProcessor {
+    public static final int BODY_BYTES_MAX = 4 << 20;
+
+    private static final int CRC_MASK = 0x7FFF_FFFF;
+    private static final int BATCH_MESSAGES_MAX = 16_384;
+
+    /** How long a lock is good for; it is renewed every 20 s. */
+    private static final long LOCK_NS = TimeUnit.SECONDS.toNanos(60);
+
+    private final BrokerContext context;
+    private final Sessions sessions;
+    private final SendDeduplicator resends;
+    private final SendForwarder forwarder;
+
+    public SendProcessor(
+            BrokerContext context,
+            Sessions sessions,
+            SendDeduplicator resends,
+            SendForwarder forwarder) {
+        this.context = context;
+        this.sessions = sessions;
+        this.resends = resends;
+        this.forwarder = forwarder;
+    }
+
+    public void send(RemotingChannel channel, RemotingCommand request) {
+        try {
+            SendRequestHeader header = SendRequestHeader.decode(request);
+            if (!context.engine().isMaster()
+                    && !isAnsweredLater(channel, header)
+                    && forwarder.forward(channel, request)) {
+                return;
+            }
+            PendingSend pending = accept(channel, request, header);
+            // A fenced site's log holds messages that the failover has discarded.
+            if (context.engine().site().fence().readObstacle() == null
+                    && resends.respondIfDuplicate(
+                            channel, request, header, pending::respondRefused)) {
+                return;
+            }
+            pending.retain();
+            context.engine().send(pending);
+        } catch (WireException e) {
+            channel.respond(
+                    SendResponseHeader.writeRefused(
+                            request.response(e.responseCode(), String.valueOf(e.getMessage()))));
+        }
+    }
+
+    /** Whether the master will ask or tell its sender something, who has to be known to it. */
+    private static boolean isAnsweredLater(RemotingChannel channel, SendRequestHeader header) {
+        PropertyScan scan = ClientSession.of(channel).scan().scan(header.properties());
+        return isHalf(header, scan) || scan.replyTo() != null;
+    }
+
+    private PendingSend accept(
+            RemotingChannel channel, RemotingCommand request, SendRequestHeader header) {
+        String topic = header.topic();
+        checkTopic(topic);
+        if (request.bodyLength() > BODY_BYTES_MAX) {
+            throw illegal(
+                    "the body has "
+                            + request.bodyLength()
+                            + " bytes, more than the "
+                            + BODY_BYTES_MAX
+                            + " allowed");
+        }
+        ClientSession session = ClientSession.of(channel);
+        sessions.sends(channel, session, header.producerGroup());
+        if (header.batch()) {
+            return new PendingSend(
+                    origin(channel, request, topic, DeliveryTime.NOW, null),
+                    topic,
+                    header,
+                    batch(request, header, session));
+        }
+        return one(channel, request, header, session);
+    }
+
+    private PendingSend one(
+            RemotingChannel channel,
+            RemotingCommand request,
+            SendRequestHeader header,
+            ClientSession session) {
+        PropertyScan scan = session.scan().scan(header.properties());
+        String replyTo = scan.replyTo();
+        if (replyTo != null) {
+            sessions.requester(replyTo, channel);
+        }
+        MessageDraft.Half half = isHalf(header, scan) ? half(scan, header) : null;
+        long deliverAtMs = scan.isDelayed() ? deliverAtMs(scan) : DeliveryTime.NOW;
+        if (half != null && deliverAtMs != DeliveryTime.NOW) {
+            throw illegal("a message of a transaction cannot be delayed");
+        }
+        String topic = header.topic();
+        if (Names.isRetry(topic)) {
+            topic = retryTarget(topic, header);
+            deliverAtMs = Names.isRetry(topic) ? deliverAtMs : DeliveryTime.NOW;
+        }
+        ByteBuffer properties = header.properties();
+        if (half != null) {
+            properties = ofHalf(properties, half);
+            scan.scan(properties);
+        } else if (scan.isDelayed()) {
+            properties = DeliveryTime.without(properties);
+            scan.scan(properties);
+        }
+        MessageDraft draft =
+                draft(request.body().nioBuffer(), properties, topic, scan)
+                        .flagged(header.flag(), header.sysFlag())
+                        .born(header.bornTimestamp(), session.bornHost())
+                        .reconsumed(header.reconsumeTimes())
+                        .deliverAt(deliverAtMs)
+                        .half(half);
+        return new PendingSend(
+                origin(channel, request, topic, deliverAtMs, scan.uniqueKey()),
+                topic,
+                header,
+                List.of(draft));
+    }
+
+    private long deliverAtMs(PropertyScan scan) {
+        return DeliveryTime.of(scan, context.clock().wallMs(), context.engine().setup().pending());
+    }
+
+    private PendingSend.Origin origin(
+            RemotingChannel channel,
+            RemotingCommand request,
+            String topic,
+            long deliverAtMs,
+            @Nullable String uniqueKey) {
+        String recallHandle =
+                deliverAtMs == DeliveryTime.NOW || uniqueKey == null
+                        ? null
+                        : new RecallHandle(topic, context.group(), deliverAtMs, uniqueKey).encode();
+        return new PendingSend.Origin(channel, request, context, uniqueKey, recallHandle);
+    }
+
+    private List<MessageDraft> batch(
+            RemotingCommand request, SendRequestHeader header, ClientSession session) {
+        if (Names.isRetry(header.topic())) {
+            throw illegal("a batch may not go to a retry topic");
+        }
+        List<MessageDraft> drafts = new ArrayList<>();
+        try {
+            BatchBody batch = new BatchBody(request.body().nioBuffer());
+            while (batch.next()) {
+                if (drafts.size() == BATCH_MESSAGES_MAX) {
+                    throw illegal("more than " + BATCH_MESSAGES_MAX + " messages in a batch");
+                }
+                ByteBuffer properties = batch.properties();
+                PropertyScan scan = session.scan().scan(properties);
+                refuseInBatch(header, scan);
+                drafts.add(
+                        draft(batch.body(), properties, header.topic(), scan)
+                                .flagged(batch.flag(), header.sysFlag())
+                                .born(header.bornTimestamp(), session.bornHost()));
+            }
+        } catch (MessageFormatException e) {
+            throw illegal(String.valueOf(e.getMessage()));
+        }
+        if (drafts.isEmpty()) {
+            throw illegal("a batch without messages");
+        }
+        return drafts;
+    }
+
+    private MessageDraft draft(ByteBuffer body, ByteBuffer sent, String topic, PropertyScan scan) {
+        // A POP consumer would acknowledge a forwarded message with its old receipt.
+        ByteBuffer properties =
+                scan.hasReceipt()
+                        ? new PropertiesWriter().load(sent).remove(PropertyName.POP_CK).view()
+                        : sent;
+        PropertyLimit.check(properties, topic, context.engine().setup().cluster());
+        long[] keys = scan.keyHashes(KeyHash.ofTopic(topic));
+        return new MessageDraft(body, properties)
+                .checked(crc(body))
+                .tagged(scan.tagsHash())
+                .keyed(keys, scan.keyCount())
+                .withCluster(scan.hasCluster());
+    }
+
+    private void refuseInBatch(SendRequestHeader header, PropertyScan scan) {
+        boolean isDelayed = scan.isDelayed() && deliverAtMs(scan) != DeliveryTime.NOW;
+        if (isDelayed || isHalf(header, scan)) {
+            throw illegal("messages of a batch can neither be delayed nor wait for a transaction");
+        }
+    }
+
+    private static boolean isHalf(SendRequestHeader header, PropertyScan scan) {
+        return scan.isTransaction()
+                || (header.sysFlag() & SysFlag.TRANSACTION_MASK) == SysFlag.TRANSACTION_PREPARED;
+    }
+
+    private static MessageDraft.Half half(PropertyScan scan, SendRequestHeader header) {
+        String group = scan.producerGroup();
+        return new MessageDraft.Half(
+                group == null ? header.producerGroup() : group, immunityMs(scan.immunitySeconds()));
+    }
+
+    private static long immunityMs(@Nullable String seconds) {
+        if (seconds == null) {
+            return MessageDraft.Half.NO_IMMUNITY;
+        }
+        try {
+            long value = Integer.parseInt(seconds.trim());
+            return value < 0 ? MessageDraft.Half.NO_IMMUNITY : TimeUnit.SECONDS.toMillis(value);
+        } catch (NumberFormatException e) {
+            throw illegal(PropertyName.CHECK_IMMUNITY_SECONDS + " is not a number");
+        }
+    }
+
+    /** As it is to be seen when the transaction is committed. */
+    private static ByteBuffer ofHalf(ByteBuffer properties, MessageDraft.Half half) {
+        return new PropertiesWriter()
+                .load(properties)
+                .remove(PropertyName.TRANSACTION_PREPARED)
+                .put(PropertyName.PRODUCER_GROUP, half.producerGroup())
+                .view();
+    }
+
+    private static void checkTopic(String topic) {
+        if (!Names.isLegalTopic(topic)) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "'"
+                            + BrokerContext.shown(topic)
+                            + "' is not a legal topic: 1 to 127 letters, digits, % | _ -");
+        }
+        if (!Names.mayBeSentTo(topic)) {
+            throw new WireException(
+                    ResponseCode.NO_PERMISSION, "topic " + topic + " belongs to the server");
+        }
+    }
+
+    /** A consumer sends a message back by itself: past its limit it goes to the dead letters. */
+    private String retryTarget(String topic, SendRequestHeader header) {
+        String group = topic.substring(Names.RETRY_PREFIX.length());
+        ConsumerGroupSettings settings = context.view().group(group);
+        int max = header.maxReconsumeTimes();
+        if (max < 0) {
+            max = settings == null ? Integer.MAX_VALUE : settings.retriesMax();
+        }
+        boolean isDead = header.reconsumeTimes() > max || isOrderly(group);
+        return isDead ? Names.deadLetterTopic(group) : topic;
+    }
+
+    /** Consumers in order try again by themselves, and send back only what they give up. */
+    private boolean isOrderly(String group) {
+        ConsumerSession session = sessions.consumers(group);
+        return session != null && session.hasLockedSince(context.clock().monotonicNs() - LOCK_NS);
+    }
+
+    private static int crc(ByteBuffer body) {
+        CRC32 crc = new CRC32();
+        crc.update(body.duplicate());
+        return (int) crc.getValue() & CRC_MASK;
+    }
+
+    private static WireException illegal(String what) {
+        return new WireException(ResponseCode.MESSAGE_ILLEGAL, what);
+    }
+
+    /** Where a send asks the group to choose: any number below 0. */
+    static int queueId(SendRequestHeader header) {
+        return header.queueId() < 0 ? SendCommand.ANY_QUEUE : header.queueId();
+    }
+}

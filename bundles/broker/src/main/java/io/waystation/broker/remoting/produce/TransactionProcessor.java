@@ -1,0 +1,117 @@
+package io.waystation.broker.remoting.produce;
+
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.TransactionCheck;
+import io.waystation.broker.group.TransactionEnd;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.header.EndTransactionRequestHeader;
+import io.waystation.wire.message.OffsetMessageId;
+import io.waystation.wire.message.PropertyName;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.message.SysFlag;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Ends transactions as producers say, on I/O threads; asks them when they do not, on the group's.
+ */
+public final class TransactionProcessor {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionProcessor.class);
+
+    private final BrokerContext context;
+    private final Sessions sessions;
+
+    public TransactionProcessor(BrokerContext context, Sessions sessions) {
+        this.context = context;
+        this.sessions = sessions;
+    }
+
+    public void end(RemotingChannel channel, RemotingCommand request) {
+        EndTransactionRequestHeader header = EndTransactionRequestHeader.decode(request);
+        int outcome = header.commitOrRollback();
+        if (outcome == SysFlag.TRANSACTION_NONE) {
+            // It does not know yet: it is asked again.
+            channel.respond(request.response(ResponseCode.SUCCESS));
+            return;
+        }
+        boolean isOutcome =
+                outcome == SysFlag.TRANSACTION_COMMIT || outcome == SysFlag.TRANSACTION_ROLLBACK;
+        if (!isOutcome || header.tranStateTableOffset() != header.commitLogOffset()) {
+            throw new WireException(
+                    ResponseCode.SYSTEM_ERROR,
+                    "not an outcome of the half message at " + header.commitLogOffset());
+        }
+        context.engine()
+                .pending()
+                .endTransaction(
+                        new TransactionEnd(
+                                header.commitLogOffset(),
+                                header.producerGroup(),
+                                outcome == SysFlag.TRANSACTION_COMMIT,
+                                header.fromTransactionCheck(),
+                                half -> identifies(header, half)),
+                        new End(channel, request, header.producerGroup()));
+    }
+
+    /** Clients return the half message's unique key as message id, transaction id or both. */
+    private static boolean identifies(EndTransactionRequestHeader header, ByteBuffer half) {
+        String key = new StoredMessage().wrap(half, 0).property(PropertyName.UNIQ_KEY);
+        return key == null || key.equals(header.messageId()) || key.equals(header.transactionId());
+    }
+
+    /** Producers send this one-way: what became of it is said in the log. */
+    private record End(RemotingChannel channel, RemotingCommand request, String producerGroup)
+            implements Completion {
+        @Override
+        public void committed() {
+            channel.respond(request.response(ResponseCode.SUCCESS));
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            if (request.isOneWay()) {
+                LOG.info(
+                        "The end of a transaction of producer group {} is refused: {}",
+                        BrokerContext.shown(producerGroup),
+                        refusal.text());
+            }
+            channel.respond(Refusals.response(request, refusal));
+        }
+    }
+
+    /** Asks one member of the producer group, whichever it is. */
+    public void ask(TransactionCheck check) {
+        RemotingChannel producer = sessions.producer(check.producerGroup());
+        if (producer == null) {
+            return;
+        }
+        StoredMessage message = new StoredMessage().wrap(check.message(), 0);
+        String uniqueKey = message.property(PropertyName.UNIQ_KEY);
+        byte[] body = new byte[check.message().remaining()];
+        check.message().get(0, body);
+        producer.sendOneWay(
+                RemotingCommand.request(RequestCode.CHECK_TRANSACTION_STATE)
+                        .asOneWay()
+                        .add("topic", message.topic())
+                        .add("tranStateTableOffset", check.position())
+                        .add("commitLogOffset", check.position())
+                        .addIfPresent("msgId", uniqueKey)
+                        .addIfPresent("transactionId", uniqueKey)
+                        .add(
+                                "offsetMsgId",
+                                OffsetMessageId.encode(context.storeHost(), check.position()))
+                        .add("bname", context.group())
+                        .withBody(body));
+    }
+}

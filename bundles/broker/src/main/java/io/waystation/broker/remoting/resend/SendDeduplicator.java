@@ -1,0 +1,168 @@
+package io.waystation.broker.remoting.resend;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.GroupView;
+import io.waystation.broker.group.KeyHash;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.store.MessageSink;
+import io.waystation.spi.store.QueueIndex;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.header.SendRequestHeader;
+import io.waystation.wire.header.SendResponseHeader;
+import io.waystation.wire.message.HostAddress;
+import io.waystation.wire.message.OffsetMessageId;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Gives a send that is repeated after an election its first result: the previous master may have
+ * stored it without responding. The unique key alone proves nothing, because RocketMQ's client
+ * keeps it when an application reuses a message object. Delayed and half messages are never
+ * duplicates. Thread-safe.
+ */
+public final class SendDeduplicator {
+    /** Maximum age of the original, relative to the previous master's last record. */
+    private static final long AGE_MS_MAX = TimeUnit.SECONDS.toMillis(10);
+
+    /** How long after the election sends are checked. */
+    private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(60);
+
+    /** Bounds the work for a producer that sends every message with the same key. */
+    private static final int CANDIDATES_MAX = 16;
+
+    private final GroupEngine engine;
+    private final GroupView view;
+    private final HostAddress storeHost;
+    private final NodeClock clock;
+    private volatile @Nullable Election election;
+
+    private record Election(long untilNs, long lastTimeMs) {}
+
+    private record Location(int queueId, long offset) {}
+
+    public SendDeduplicator(GroupEngine engine, HostAddress storeHost, NodeClock clock) {
+        this.engine = engine;
+        this.view = engine.view();
+        this.storeHost = storeHost;
+        this.clock = clock;
+    }
+
+    /** Opens the window; call when this node becomes master, before it writes. */
+    public void elected() {
+        election = new Election(clock.monotonicNs() + WINDOW_NS, view.lastTimeMs());
+    }
+
+    /**
+     * Responds to a validated send if it is a duplicate. May read the disk.
+     *
+     * @param refused called instead if the group would refuse a new write now, for example below
+     *     {@code minInSync}
+     * @return false if the send is new and has to be stored
+     */
+    public boolean respondIfDuplicate(
+            RemotingChannel channel,
+            RemotingCommand request,
+            SendRequestHeader header,
+            Consumer<Refusal> refused) {
+        RemotingCommand response = firstResponse(request, header);
+        if (response == null) {
+            return false;
+        }
+        request.retain();
+        engine.control()
+                .whenWritable(
+                        () -> {
+                            request.release();
+                            channel.respond(response);
+                        },
+                        refusal -> {
+                            refused.accept(refusal);
+                            request.release();
+                        });
+        return true;
+    }
+
+    private @Nullable RemotingCommand firstResponse(
+            RemotingCommand request, SendRequestHeader header) {
+        Election last = election;
+        // One-way sends are never retried.
+        if (last == null || clock.monotonicNs() - last.untilNs >= 0 || request.isOneWay()) {
+            return null;
+        }
+        TopicSettings topic = view.topic(header.topic());
+        List<SentMessage> messages = SentMessage.of(request, header);
+        String key = messages.getFirst().uniqueKey();
+        if (topic == null || key == null) {
+            return null;
+        }
+        for (Location first : candidates(header.topic(), key, last)) {
+            List<String> ids = identicalIds(topic, first, messages);
+            if (ids.size() == messages.size()) {
+                return SendResponseHeader.write(
+                        request.response(ResponseCode.SUCCESS),
+                        String.join(",", ids),
+                        first.queueId,
+                        first.offset,
+                        header.batch() ? null : key);
+            }
+        }
+        return null;
+    }
+
+    private List<Location> candidates(String topic, String key, Election last) {
+        List<Location> found = new ArrayList<>();
+        MessageSink collect =
+                (offset, bytes) -> found.add(new Location(stored(bytes).queueId(), offset));
+        view.finder()
+                .byKey(
+                        KeyHash.of(topic, key),
+                        last.lastTimeMs - AGE_MS_MAX,
+                        last.lastTimeMs,
+                        position -> {
+                            view.finder().at(position, collect);
+                            return found.size() < CANDIDATES_MAX;
+                        });
+        return found;
+    }
+
+    /**
+     * Returns the ids of the leading messages that the queue holds at consecutive offsets: a
+     * response names only the first offset of a batch.
+     */
+    private List<String> identicalIds(
+            TopicSettings topic, Location first, List<SentMessage> messages) {
+        List<String> ids = new ArrayList<>();
+        QueueIndex.Limits limits =
+                new QueueIndex.Limits(messages.size(), BatchRecord.LENGTH_MAX, messages.size());
+        view.queue(topic, first.queueId)
+                .read(
+                        first.offset,
+                        limits,
+                        tags -> true,
+                        (offset, bytes) -> {
+                            StoredMessage stored = stored(bytes);
+                            if (offset == first.offset + ids.size()
+                                    && messages.get(ids.size()).isIdenticalTo(stored)) {
+                                ids.add(OffsetMessageId.encode(storeHost, stored.physicalOffset()));
+                            }
+                            return true;
+                        });
+        return ids;
+    }
+
+    private static StoredMessage stored(ByteBuffer bytes) {
+        return new StoredMessage().wrap(bytes, bytes.position());
+    }
+}

@@ -1,0 +1,74 @@
+package io.waystation.broker.remoting.resend;
+
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.header.SendRequestHeader;
+import io.waystation.wire.message.BatchBody;
+import io.waystation.wire.message.MessageProperties;
+import io.waystation.wire.message.PropertyName;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.message.SysFlag;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Everything about a message that its producer controls and that a retry leaves unchanged. */
+record SentMessage(
+        ByteBuffer body,
+        Map<String, String> properties,
+        int flag,
+        int systemFlag,
+        int reconsumeTimes) {
+    private static final int HOST_FLAGS = SysFlag.BORN_HOST_V6 | SysFlag.STORE_HOST_V6;
+
+    /** Returns views of a request's messages. The request must have been validated. */
+    static List<SentMessage> of(RemotingCommand request, SendRequestHeader header) {
+        ByteBuffer body = request.body().nioBuffer();
+        if (!header.batch()) {
+            return List.of(
+                    new SentMessage(
+                            body,
+                            MessageProperties.toMap(header.properties()),
+                            header.flag(),
+                            header.sysFlag(),
+                            header.reconsumeTimes()));
+        }
+        List<SentMessage> messages = new ArrayList<>();
+        BatchBody batch = new BatchBody(body);
+        while (batch.next()) {
+            messages.add(
+                    new SentMessage(
+                            batch.body(),
+                            MessageProperties.toMap(batch.properties()),
+                            batch.flag(),
+                            header.sysFlag(),
+                            0));
+        }
+        return messages;
+    }
+
+    @Nullable String uniqueKey() {
+        return properties.get(PropertyName.UNIQ_KEY);
+    }
+
+    /** Compares with a stored message, ignoring what the broker adds or removes. */
+    boolean isIdenticalTo(StoredMessage stored) {
+        if (flag != stored.flag()
+                || (systemFlag & ~HOST_FLAGS) != (stored.sysFlag() & ~HOST_FLAGS)
+                || reconsumeTimes != stored.reconsumeTimes()
+                || !body.equals(stored.body())) {
+            return false;
+        }
+        Map<String, String> storedProperties = MessageProperties.toMap(stored.propertiesBytes());
+        if (!properties.containsKey(PropertyName.CLUSTER)) {
+            storedProperties.remove(PropertyName.CLUSTER);
+        }
+        if (properties.containsKey(PropertyName.POP_CK)) {
+            storedProperties.putIfAbsent(PropertyName.POP_CK, properties.get(PropertyName.POP_CK));
+        }
+        return properties.equals(storedProperties);
+    }
+}

@@ -1,0 +1,67 @@
+package io.waystation.broker.remoting.session;
+
+import io.waystation.broker.filter.MessageFilter;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.CheckClientConfig;
+import io.waystation.wire.body.HeartbeatData;
+import io.waystation.wire.body.NameList;
+import io.waystation.wire.header.ConsumerGroupHeader;
+import io.waystation.wire.header.UnregisterClientHeader;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.util.List;
+
+/** Answers what clients say and ask about themselves. On I/O threads. */
+public final class SessionProcessor {
+    private final Sessions sessions;
+
+    public SessionProcessor(Sessions sessions) {
+        this.sessions = sessions;
+    }
+
+    public void heartbeat(RemotingChannel channel, RemotingCommand request) {
+        sessions.heartbeat(channel, request, HeartbeatData.decode(request.bodyBytes()));
+        channel.respond(
+                request.response(ResponseCode.SUCCESS)
+                        .add("IS_SUPPORT_HEART_BEAT_V2", false)
+                        .add("IS_SUB_CHANGE", true));
+    }
+
+    public void unregister(RemotingChannel channel, RemotingCommand request) {
+        UnregisterClientHeader header = UnregisterClientHeader.decode(request);
+        sessions.unregister(header.clientId(), header.producerGroup(), header.consumerGroup());
+        channel.respond(request.response(ResponseCode.SUCCESS));
+    }
+
+    public void consumerIds(RemotingChannel channel, RemotingCommand request) {
+        String group = ConsumerGroupHeader.decode(request).consumerGroup();
+        if (sessions.mayLackMembers(group)) {
+            throw new WireException(
+                    ResponseCode.SYSTEM_ERROR,
+                    "after an election members of group "
+                            + BrokerContext.shown(group)
+                            + " are still to be heard of");
+        }
+        List<Member> members = sessions.sharers(channel, request, group);
+        if (members.isEmpty()) {
+            throw new WireException(
+                    ResponseCode.SYSTEM_ERROR,
+                    "no consumer of group " + BrokerContext.shown(group) + " is known here");
+        }
+        channel.respond(
+                request.response(ResponseCode.SUCCESS)
+                        .withBody(
+                                NameList.consumers(
+                                        members.stream().map(Member::clientId).toList())));
+    }
+
+    /** Clients ask at their start whether a filter otherwise than by tags is understood. */
+    public void checkConfig(RemotingChannel channel, RemotingCommand request) {
+        CheckClientConfig config = CheckClientConfig.decode(request.bodyBytes());
+        MessageFilter.of(config.subscription());
+        channel.respond(request.response(ResponseCode.SUCCESS));
+    }
+}

@@ -1,0 +1,73 @@
+package io.waystation.broker.stats;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/** How often something happened: in all, and lately by samples. Thread-safe. */
+public final class Series {
+    /** One sample each {@link Traffic#TICK_S}: the last minute. */
+    private static final int TICKS = 6;
+
+    private static final int TICKS_PER_TEN_MINUTES = 60;
+    private static final int TEN_MINUTES = 6;
+    private static final int HOURS = 24;
+
+    private final LongAdder total = new LongAdder();
+    private final long[] byTick = new long[TICKS];
+    private final long[] byTenMinutes = new long[TEN_MINUTES];
+    private final long[] byHour = new long[HOURS];
+    private int ticks;
+
+    void add(long count) {
+        total.add(count);
+    }
+
+    public long total() {
+        return total.sum();
+    }
+
+    /** Takes a sample. */
+    synchronized void tick() {
+        long now = total.sum();
+        byTick[ticks % TICKS] = now;
+        if (ticks % TICKS_PER_TEN_MINUTES == 0) {
+            int tens = ticks / TICKS_PER_TEN_MINUTES;
+            byTenMinutes[tens % TEN_MINUTES] = now;
+            if (tens % TEN_MINUTES == 0) {
+                byHour[tens / TEN_MINUTES % HOURS] = now;
+            }
+        }
+        ticks++;
+    }
+
+    /** Since the last sample but one, or the last when there is no other: about ten seconds. */
+    public synchronized long lastTick() {
+        return ticks < 2 ? total() : byTick[(ticks - 1) % TICKS] - byTick[(ticks - 2) % TICKS];
+    }
+
+    public synchronized long lastMinute() {
+        return total() - oldest(byTick, ticks);
+    }
+
+    /** In the last ten to twenty minutes. */
+    public synchronized long lastTenMinutes() {
+        int tens = samples(ticks, TICKS_PER_TEN_MINUTES);
+        return total() - (tens < 2 ? 0 : byTenMinutes[(tens - 2) % TEN_MINUTES]);
+    }
+
+    public synchronized long lastHour() {
+        return total() - oldest(byTenMinutes, samples(ticks, TICKS_PER_TEN_MINUTES));
+    }
+
+    public synchronized long lastDay() {
+        return total() - oldest(byHour, samples(ticks, TICKS_PER_TEN_MINUTES * TEN_MINUTES));
+    }
+
+    private static int samples(int ticks, int every) {
+        return (ticks + every - 1) / every;
+    }
+
+    /** The oldest sample that is kept; 0, the beginning, while all of them are. */
+    private static long oldest(long[] samples, int count) {
+        return count < samples.length ? 0 : samples[count % samples.length];
+    }
+}

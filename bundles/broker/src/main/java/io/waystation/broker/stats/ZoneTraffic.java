@@ -1,0 +1,90 @@
+package io.waystation.broker.stats;
+
+import io.waystation.broker.group.GroupView;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.remoting.session.ZoneRule;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.net.RemotingChannel;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * Counts messages of topics that are local first by the zone of the clients that write and read
+ * them, since the node started; those of clients whose zone nobody knows are left out. Thread-safe.
+ */
+public final class ZoneTraffic {
+    private static final int COUNTED_MAX = 50_000;
+
+    private final ZoneRule zones;
+    private final GroupView view;
+    private final Map<Clients, Counts> counted = new ConcurrentHashMap<>();
+
+    /** Those of a topic in a zone. */
+    private record Clients(String topic, String zone) {}
+
+    private record Counts(Series written, Series read) {}
+
+    public ZoneTraffic(ZoneRule zones, GroupView view) {
+        this.zones = zones;
+        this.view = view;
+    }
+
+    public void written(
+            RemotingChannel channel, RemotingCommand request, String topic, int messages) {
+        count(channel, request, topic, messages, Counts::written);
+    }
+
+    public void read(RemotingChannel channel, RemotingCommand request, String topic, int messages) {
+        count(channel, request, topic, messages, Counts::read);
+    }
+
+    private void count(
+            RemotingChannel channel,
+            RemotingCommand request,
+            String topic,
+            int messages,
+            Function<Counts, Series> kind) {
+        TopicSettings settings = view.topic(topic);
+        if (settings == null || !settings.isLocalFirst()) {
+            return;
+        }
+        Clients clients = new Clients(topic, zones.zoneOf(channel, request));
+        Counts counts = counted.get(clients);
+        if (counts == null && !clients.zone.isEmpty() && counted.size() < COUNTED_MAX) {
+            counts =
+                    counted.computeIfAbsent(clients, key -> new Counts(new Series(), new Series()));
+        }
+        if (counts != null) {
+            kind.apply(counts).add(messages);
+        }
+    }
+
+    void tick() {
+        counted.values()
+                .forEach(
+                        counts -> {
+                            counts.written.tick();
+                            counts.read.tick();
+                        });
+    }
+
+    void forget(String topic) {
+        counted.keySet().removeIf(clients -> clients.topic.equals(topic));
+    }
+
+    /**
+     * {@code topic@zone} to the messages written and read in the last hour, with a space between.
+     */
+    public Map<String, String> lastHour() {
+        Map<String, String> all = new TreeMap<>();
+        counted.forEach(
+                (clients, counts) ->
+                        all.put(
+                                clients.topic + "@" + clients.zone,
+                                counts.written.lastHour() + " " + counts.read.lastHour()));
+        return all;
+    }
+}

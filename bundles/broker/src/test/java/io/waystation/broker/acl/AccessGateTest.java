@@ -1,0 +1,179 @@
+package io.waystation.broker.acl;
+
+import static io.waystation.broker.node.BrokerFixture.assertCode;
+import static io.waystation.broker.node.BrokerFixture.heartbeat;
+import static io.waystation.broker.node.BrokerFixture.pull;
+import static io.waystation.broker.node.BrokerFixture.send;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.node.BrokerFixture;
+import io.waystation.broker.node.BrokerFixture.Client;
+import io.waystation.spi.access.AccessRules;
+import io.waystation.spi.access.ClientRights;
+import io.waystation.spi.access.Permission;
+import io.waystation.spi.access.Permissions;
+import io.waystation.wire.Credentials;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.TextTable;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** What client users may do, with keys and without, while access control is on and off. */
+final class AccessGateTest {
+    private static final Credentials SHOP = new Credentials("shop", "secret of the shop");
+    private static final Credentials BOSS = new Credentials("boss", "secret of the boss");
+    private static final ClientRights SHOPS =
+            new ClientRights(
+                    "shop",
+                    "secret of the shop",
+                    false,
+                    new Permissions(Map.of("orders", Permission.PUB_SUB, "prices", Permission.SUB)),
+                    new Permissions(Map.of("shop-*", Permission.SUB)));
+    private static final Map<String, ClientRights> USERS =
+            Map.of(
+                    "shop",
+                    SHOPS,
+                    "boss",
+                    new ClientRights(
+                            "boss",
+                            "secret of the boss",
+                            true,
+                            new Permissions(Map.of()),
+                            new Permissions(Map.of())));
+
+    /** All that applications send who look after nothing. */
+    private static final Set<Integer> FOR_EVERYBODY =
+            Set.of(
+                    RequestCode.SEND_MESSAGE,
+                    RequestCode.SEND_MESSAGE_V2,
+                    RequestCode.SEND_BATCH_MESSAGE,
+                    RequestCode.SEND_REPLY_MESSAGE,
+                    RequestCode.SEND_REPLY_MESSAGE_V2,
+                    RequestCode.RECALL_MESSAGE,
+                    RequestCode.END_TRANSACTION,
+                    RequestCode.PULL_MESSAGE,
+                    RequestCode.LITE_PULL_MESSAGE,
+                    RequestCode.QUERY_MESSAGE,
+                    RequestCode.QUERY_CONSUMER_OFFSET,
+                    RequestCode.UPDATE_CONSUMER_OFFSET,
+                    RequestCode.GET_MAX_OFFSET,
+                    RequestCode.GET_MIN_OFFSET,
+                    RequestCode.SEARCH_OFFSET_BY_TIMESTAMP,
+                    RequestCode.GET_EARLIEST_MSG_STORETIME,
+                    RequestCode.HEART_BEAT,
+                    RequestCode.UNREGISTER_CLIENT,
+                    RequestCode.GET_CONSUMER_LIST_BY_GROUP,
+                    RequestCode.CHECK_CLIENT_CONFIG,
+                    RequestCode.LOCK_BATCH_MQ,
+                    RequestCode.UNLOCK_BATCH_MQ,
+                    RequestCode.CONSUMER_SEND_MSG_BACK,
+                    RequestCode.POP_MESSAGE,
+                    RequestCode.ACK_MESSAGE,
+                    RequestCode.BATCH_ACK_MESSAGE,
+                    RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
+                    RequestCode.QUERY_ASSIGNMENT);
+
+    @RegisterExtension final BrokerFixture fixture = new BrokerFixture();
+    private final Client client = fixture.client();
+
+    private static RemotingCommand signed(Credentials by, RemotingCommand request) {
+        by.sign(request);
+        return request;
+    }
+
+    private void assertRefused(String text, RemotingCommand request) throws Exception {
+        RemotingCommand answer = client.call(request);
+        assertCode(ResponseCode.NO_PERMISSION, answer);
+        assertTrue(String.valueOf(answer.remark()).contains(text), answer.remark());
+    }
+
+    @Test
+    void refusesWhoDoesNotShowWhoHeIs() throws Exception {
+        fixture.rules = new AccessRules(true, USERS);
+        assertCode(0, client.call(signed(SHOP, send("orders", 0, "body", ""))));
+        assertRefused("no access key", send("orders", 0, "body", ""));
+        assertRefused(
+                "no client user thief",
+                signed(new Credentials("thief", "x"), send("orders", 0, "body", "")));
+        assertRefused(
+                "secret key of client user shop",
+                signed(new Credentials("shop", "x"), send("orders", 0, "body", "")));
+        RemotingCommand changed = signed(SHOP, send("orders", 0, "body", ""));
+        assertRefused("secret key of client user shop", changed.withBody(new byte[] {1}));
+    }
+
+    @Test
+    void refusesWhatAUserHasNoRightTo() throws Exception {
+        assertCode(0, client.call(send("prices", 0, "body", "")));
+        fixture.rules = new AccessRules(true, USERS);
+        assertRefused(
+                "client user shop lacks PUB on topic prices",
+                signed(SHOP, send("prices", 0, "body", "")));
+        assertCode(0, client.call(signed(SHOP, pull("shop-1", "prices", 0, 0))));
+        assertRefused(
+                "client user shop lacks SUB on consumer group other",
+                signed(SHOP, pull("other", "prices", 0, 0)));
+        assertRefused("lacks SUB on topic bills", signed(SHOP, pull("shop-1", "bills", 0, 0)));
+        assertRefused(
+                "lacks SUB on consumer group other",
+                signed(SHOP, pull("shop-1", "%RETRY%other", 0, 0)));
+        assertRefused(
+                "lacks SUB on topic bills", signed(SHOP, heartbeat("c", "shop-1", "bills", "*")));
+        assertCode(0, client.call(signed(SHOP, heartbeat("c", "shop-1", "orders", "*"))));
+        assertCode(0, client.call(signed(BOSS, send("bills", 0, "body", ""))));
+    }
+
+    @Test
+    void leavesWhatApplicationsDoNotSendToAdministrators() throws Exception {
+        Set<Integer> allowed = new TreeSet<>();
+        for (Field code : RequestCode.class.getFields()) {
+            if (Modifier.isStatic(code.getModifiers()) && code.getType() == int.class) {
+                RemotingCommand request = RemotingCommand.request(code.getInt(null));
+                if (!lacking(request).contains("is no administrator")) {
+                    allowed.add(request.code());
+                }
+            }
+        }
+        assertEquals(new TreeSet<>(FOR_EVERYBODY), allowed);
+        assertTrue(lacking(RemotingCommand.request(12_345)).contains("is no administrator"));
+        fixture.rules = new AccessRules(true, USERS);
+        RemotingCommand runtime = RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO);
+        assertRefused("GET_BROKER_RUNTIME_INFO(28)", signed(SHOP, runtime));
+    }
+
+    /** A request without fields shows by its complaint that its rights would be looked at. */
+    private static String lacking(RemotingCommand request) {
+        try {
+            return RequestPermissions.lacking(SHOPS, request);
+        } catch (WireException e) {
+            return "";
+        }
+    }
+
+    @Test
+    void tellsWhoWouldBeRefusedWhileItIsOff() throws Exception {
+        fixture.rules = new AccessRules(false, USERS);
+        assertCode(0, client.call(heartbeat("old", "g", "T", "*")));
+        assertCode(0, client.call(signed(SHOP, heartbeat("new", "shop-1", "orders", "*"))));
+        assertCode(0, client.call(send("bills", 0, "body", "")));
+        RemotingCommand answer =
+                client.call(
+                        RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO)
+                                .add("clients", true));
+        Map<String, String> facts = TextTable.decode(answer.bodyBytes());
+        assertEquals("127.0.0.1\t\tthe request has no access key", facts.get("client old"));
+        assertEquals("127.0.0.1\tshop\t", facts.get("client new"));
+    }
+}

@@ -1,0 +1,385 @@
+package io.waystation.broker.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.broker.memory.MemoryLog;
+import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.single.SingleReplicationStrategy;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+import io.waystation.spi.access.AccessRules;
+import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.mastership.Mastership;
+import io.waystation.spi.replication.ReplicationStrategy;
+import io.waystation.spi.route.BrokerRoute;
+import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.route.TopicRoute;
+import io.waystation.spi.route.ZoneNetworks;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.GroupStoreProvider;
+import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.NodeChannel;
+import io.waystation.spi.transport.NodeTransport;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.ConsumerData;
+import io.waystation.wire.body.HeartbeatData;
+import io.waystation.wire.body.SubscriptionData;
+import io.waystation.wire.message.StoredMessage;
+import io.waystation.wire.net.IoThreads;
+import io.waystation.wire.net.RemotingChannel;
+import io.waystation.wire.net.RemotingClient;
+import io.waystation.wire.net.RemotingOptions;
+
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * A broker on a port of loopback over a store in memory, and clients of it; as an extension of a
+ * test it is closed after it.
+ */
+public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
+    /**
+     * Times are short, so that tests need not wait; no half message is given up under a slow one.
+     */
+    static final GroupSetup.Pending PENDING =
+            new GroupSetup.Pending(
+                    List.of(20L, 40L, 60L, 80L, 100L),
+                    3_600_000,
+                    1 << 20,
+                    new GroupSetup.Transactions(100, 200, 10_000, 3_600_000));
+
+    /** Only against waiting for ever. */
+    public static final long WAIT_S = 180;
+
+    /** The longest for which a broker holds a request back: what a test waits for comes before. */
+    static final long HOLD_MS = 60_000;
+
+    final MemoryGroupStore store = new MemoryGroupStore();
+    public final Routes routes = new Routes();
+    public final Broker broker;
+
+    /** What clients may do. */
+    public volatile AccessRules rules = AccessRules.NONE;
+
+    volatile ZoneNetworks networks = ZoneNetworks.NONE;
+
+    private final ReplicationStrategy strategy = new SingleReplicationStrategy();
+    private final NodeThreads brokerThreads = new NodeThreads();
+    private final IoThreads threads = new IoThreads("test-client", 1);
+    private final List<RemotingClient> clients = new ArrayList<>();
+
+    /** What a name server would know. */
+    public static final class Routes implements RouteRegistry {
+        final Map<String, Map<GroupName, TopicRoute>> topics = new TreeMap<>();
+        final Map<NodeId, BrokerRoute> brokers = new HashMap<>();
+
+        @Override
+        public synchronized void publish(BrokerRoute route) {
+            brokers.put(route.node(), route);
+        }
+
+        @Override
+        public synchronized void publishTopics(
+                GroupName group, Term term, Collection<TopicRoute> changed) {
+            changed.forEach(
+                    topic ->
+                            topics.computeIfAbsent(
+                                            topic.topic(),
+                                            name ->
+                                                    new TreeMap<>(
+                                                            Comparator.comparing(GroupName::value)))
+                                    .put(group, topic));
+        }
+
+        @Override
+        public synchronized void withdrawTopics(
+                GroupName group, Term term, Collection<String> gone) {
+            gone.forEach(topic -> topics.getOrDefault(topic, Map.of()).remove(group));
+            topics.values().removeIf(Map::isEmpty);
+        }
+
+        @Override
+        public synchronized void withdraw(GroupName group, NodeId node, Term term) {
+            brokers.clear();
+        }
+
+        @Override
+        public synchronized Collection<BrokerRoute> replicas(GroupName group) {
+            return brokers.values().stream()
+                    .filter(replica -> replica.group().equals(group))
+                    .toList();
+        }
+
+        @Override
+        public synchronized Map<GroupName, TopicRoute> queues(String topic) {
+            return new LinkedHashMap<>(topics.getOrDefault(topic, Map.of()));
+        }
+
+        public synchronized boolean hasBroker() {
+            return !brokers.isEmpty();
+        }
+
+        @Override
+        public synchronized Set<String> localFirstTopics() {
+            return topics.values().stream()
+                    .flatMap(queues -> queues.values().stream())
+                    .filter(TopicRoute::isLocalFirst)
+                    .map(TopicRoute::topic)
+                    .collect(Collectors.toSet());
+        }
+
+        @Override
+        public synchronized Map<String, TopicRoute> automaticTopics() {
+            Map<String, TopicRoute> automatic = new TreeMap<>();
+            topics.forEach(
+                    (name, queues) ->
+                            queues.values().stream()
+                                    .filter(TopicRoute::isAutomatic)
+                                    .forEach(topic -> automatic.put(name, topic)));
+            return automatic;
+        }
+
+        synchronized boolean has(String topic) {
+            return topics.containsKey(topic);
+        }
+    }
+
+    /** The other nodes of a cluster that has none. */
+    private static final class Nobody implements NodeTransport {
+        @Override
+        public NodeId self() {
+            return new NodeId("node-1");
+        }
+
+        @Override
+        public Set<NodeId> nodes() {
+            return Set.of(self());
+        }
+
+        @Override
+        public NodeChannel open(String name, ChannelListener listener) {
+            throw new IllegalStateException("a group of one speaks to nobody");
+        }
+    }
+
+    /** A client's end of a connection, and what the broker asked of it, to be released. */
+    public record Client(RemotingChannel channel, BlockingQueue<RemotingCommand> asked) {
+
+        public RemotingCommand call(RemotingCommand request) throws Exception {
+            return start(request).get(WAIT_S, TimeUnit.SECONDS);
+        }
+
+        public CompletableFuture<RemotingCommand> start(RemotingCommand request) {
+            return channel.call(request, TimeUnit.SECONDS.toMillis(WAIT_S));
+        }
+    }
+
+    public BrokerFixture() {
+        this(new GroupSetup.Topics(true, 4));
+    }
+
+    BrokerFixture(GroupSetup.Topics topics) {
+        this(topics, PENDING);
+    }
+
+    BrokerFixture(GroupSetup.Topics topics, GroupSetup.Pending pending) {
+        GroupStoreProvider stores =
+                new GroupStoreProvider() {
+                    @Override
+                    public GroupStore open(GroupName group, Path folder) {
+                        return store;
+                    }
+                };
+        broker =
+                new Broker(
+                        new BrokerOptions(
+                                new NodeId("node-1"),
+                                "default",
+                                "DefaultCluster",
+                                new GroupName("broker-a"),
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                                "127.0.0.1",
+                                Path.of("."),
+                                "single",
+                                BrokerOptions.Replicas.ALONE,
+                                topics,
+                                GroupSetup.Retention.FOREVER,
+                                pending),
+                        new NodeServices(
+                                stores,
+                                routes,
+                                new ClientZones("", () -> networks),
+                                () -> rules,
+                                new Nobody(),
+                                (group, identity, logEnd, options) -> Mastership.NONE,
+                                new ThreadEnvironment((name, failure) -> failure.printStackTrace()),
+                                brokerThreads));
+        attach();
+    }
+
+    void attach() {
+        CompletableFuture<Boolean> master = new CompletableFuture<>();
+        broker.whenReady(() -> master.complete(true));
+        broker.attach(strategy);
+        assertEquals(true, master.completeOnTimeout(false, WAIT_S, TimeUnit.SECONDS).join());
+    }
+
+    /** The strategy goes. */
+    public void detach() {
+        broker.detach(strategy);
+    }
+
+    MemoryLog log() {
+        return store.log();
+    }
+
+    public Client client() {
+        BlockingQueue<RemotingCommand> asked = new LinkedBlockingQueue<>();
+        RemotingClient client =
+                new RemotingClient(
+                        threads,
+                        (channel, request) -> asked.add(request.retain()),
+                        new RemotingOptions());
+        clients.add(client);
+        String endpoint = broker.endpoint();
+        int port = Integer.parseInt(endpoint.substring(endpoint.indexOf(':') + 1));
+        return new Client(
+                client.connect(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                                (int) TimeUnit.SECONDS.toMillis(WAIT_S))
+                        .join(),
+                asked);
+    }
+
+    public static RemotingCommand send(String topic, int queueId, String body, String properties) {
+        return RemotingCommand.request(RequestCode.SEND_MESSAGE_V2)
+                .add("a", "producers")
+                .add("b", topic)
+                .add("c", "TBW102")
+                .add("d", 4)
+                .add("e", queueId)
+                .add("f", 0)
+                .add("g", 1_700_000_000_000L)
+                .add("h", 0)
+                .add("i", properties)
+                .add("j", 0)
+                .add("m", false)
+                .withBody(body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public static RemotingCommand pull(String group, String topic, int queueId, long offset) {
+        return pull(group, topic, queueId, offset, 0x4, "*");
+    }
+
+    public static RemotingCommand pull(
+            String group, String topic, int queueId, long offset, int sysFlag, String tags) {
+        return RemotingCommand.request(RequestCode.PULL_MESSAGE)
+                .add("consumerGroup", group)
+                .add("topic", topic)
+                .add("queueId", queueId)
+                .add("queueOffset", offset)
+                .add("maxMsgNums", 32)
+                .add("sysFlag", sysFlag)
+                .add("commitOffset", 0)
+                .add("suspendTimeoutMillis", HOLD_MS)
+                .add("subscription", tags)
+                .add("subVersion", 0)
+                .add("expressionType", "TAG");
+    }
+
+    public static RemotingCommand heartbeat(
+            String clientId, String group, String topic, String tags) {
+        return heartbeat(clientId, group, topic, tags, 1);
+    }
+
+    static RemotingCommand heartbeat(
+            String clientId, String group, String topic, String tags, long version) {
+        return RemotingCommand.request(RequestCode.HEART_BEAT)
+                .withBody(
+                        new HeartbeatData(
+                                        clientId,
+                                        List.of("producers"),
+                                        List.of(
+                                                new ConsumerData(
+                                                        group,
+                                                        "CONSUME_PASSIVELY",
+                                                        "CLUSTERING",
+                                                        "CONSUME_FROM_LAST_OFFSET",
+                                                        List.of(
+                                                                SubscriptionData.of(
+                                                                        topic, tags, "TAG",
+                                                                        version)))))
+                                .encode());
+    }
+
+    /** The bodies of the messages in a pull's answer, which is released. */
+    public static List<String> bodies(RemotingCommand response) {
+        return messages(response).stream()
+                .map(message -> StandardCharsets.UTF_8.decode(message.body()).toString())
+                .toList();
+    }
+
+    /** The messages in a pull's answer, which is released. */
+    static List<StoredMessage> messages(RemotingCommand response) {
+        assertCode(ResponseCode.SUCCESS, response);
+        ByteBuffer in = ByteBuffer.wrap(response.bodyBytes());
+        response.release();
+        List<StoredMessage> messages = new ArrayList<>();
+        for (int at = 0; at < in.limit(); ) {
+            StoredMessage message = new StoredMessage().wrap(in, at);
+            messages.add(message);
+            at += message.totalSize();
+        }
+        return messages;
+    }
+
+    public static String property(String name, String value) {
+        return name + (char) 1 + value + (char) 2;
+    }
+
+    public static void assertCode(int expected, RemotingCommand response) {
+        assertEquals(
+                ResponseCode.describe(expected),
+                ResponseCode.describe(response.code()),
+                response.remark());
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        close();
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(RemotingClient::close);
+        broker.close();
+        brokerThreads.close();
+        threads.close();
+    }
+}

@@ -1,0 +1,279 @@
+package io.waystation.broker.node;
+
+import static io.waystation.broker.node.BrokerFixture.assertCode;
+import static io.waystation.broker.node.BrokerFixture.bodies;
+import static io.waystation.broker.node.BrokerFixture.heartbeat;
+import static io.waystation.broker.node.BrokerFixture.pull;
+import static io.waystation.broker.node.BrokerFixture.send;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.waystation.broker.node.BrokerFixture.Client;
+import io.waystation.spi.route.ZoneNetworks;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.LockBatchRequest;
+import io.waystation.wire.body.LockBatchResponse;
+import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.body.NameList;
+import io.waystation.wire.body.TextTable;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** A broker in zone "default", and consumers of one group in that and in zone "far". */
+final class LocalConsumersTest {
+    private static final MessageQueue FIRST = new MessageQueue("T", "broker-a", 0);
+
+    /** Long enough for an answer that must not come; short for a test. */
+    private static final int SILENCE_MS = 400;
+
+    private static final int MAY_WAIT = 0x2 | 0x4;
+
+    @RegisterExtension final BrokerFixture fixture = new BrokerFixture();
+    private final Client near = fixture.client();
+    private final Client far = fixture.client();
+
+    @BeforeEach
+    void open() throws Exception {
+        for (int i = 0; i < 5; i++) {
+            assertCode(0, near.call(send("T", 0, "message " + i, "")));
+        }
+        localFirst(true);
+        assertCode(0, far.call(in("far", heartbeat("c-far", "G", "T", "*"))));
+        assertEquals(List.of("message 0"), bodies(far.call(one(in("far", pull("G", "T", 0, 0))))));
+        assertCode(0, far.call(in("far", commit(1))));
+        assertCode(0, near.call(in("Default", heartbeat("c-near", "G", "T", "*"))));
+    }
+
+    private void localFirst(boolean isOn) throws Exception {
+        assertCode(
+                0,
+                near.call(
+                        RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
+                                .add("topic", "T")
+                                .add("readQueueNums", 4)
+                                .add("writeQueueNums", 4)
+                                .add("perm", 6)
+                                .add("attributes", "+local.first=" + isOn)));
+    }
+
+    private static RemotingCommand in(String zone, RemotingCommand request) {
+        return request.add("__ZONE_NAME", zone);
+    }
+
+    private static RemotingCommand one(RemotingCommand pull) {
+        return pull.remove("maxMsgNums").add("maxMsgNums", 1);
+    }
+
+    private static RemotingCommand commit(long offset) {
+        return RemotingCommand.request(RequestCode.UPDATE_CONSUMER_OFFSET)
+                .add("consumerGroup", "G")
+                .add("topic", "T")
+                .add("queueId", 0)
+                .add("commitOffset", offset);
+    }
+
+    private long committed() throws Exception {
+        return near.call(
+                        RemotingCommand.request(RequestCode.QUERY_CONSUMER_OFFSET)
+                                .add("consumerGroup", "G")
+                                .add("topic", "T")
+                                .add("queueId", 0))
+                .requiredLong("offset");
+    }
+
+    private static List<String> members(Client client, String zone) throws Exception {
+        RemotingCommand response =
+                client.call(
+                        in(
+                                zone,
+                                RemotingCommand.request(RequestCode.GET_CONSUMER_LIST_BY_GROUP)
+                                        .add("consumerGroup", "G")));
+        assertCode(0, response);
+        List<String> members = NameList.consumers(response.bodyBytes());
+        response.release();
+        return members;
+    }
+
+    private CompletableFuture<RemotingCommand> startPull(long offset) {
+        return far.start(in("far", pull("G", "T", 0, offset, MAY_WAIT, "*")));
+    }
+
+    private static void assertWaits(CompletableFuture<RemotingCommand> answer) {
+        assertThrows(TimeoutException.class, () -> answer.get(SILENCE_MS, TimeUnit.MILLISECONDS));
+    }
+
+    @Test
+    void eachZoneSharesOutTheQueuesAmongItsOwn() throws Exception {
+        assertEquals(List.of("c-far"), members(far, "far"));
+        assertEquals(List.of("c-near"), members(near, "default"));
+        localFirst(false);
+        near.call(in("default", heartbeat("c-near", "G", "T", "*")));
+        assertEquals(List.of("c-far", "c-near"), members(far, "far"));
+    }
+
+    @Test
+    void countsWhatEachZoneWritesAndReads() throws Exception {
+        assertCode(0, far.call(in("far", send("T", 1, "from afar", ""))));
+        assertCode(0, near.call(send("T", 1, "from nowhere", "")));
+        assertEquals(5, bodies(near.call(in("Default", pull("G", "T", 0, 0)))).size());
+        RemotingCommand response =
+                near.call(
+                        RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO)
+                                .add("zoneTraffic", true));
+        Map<String, String> runtime = TextTable.decode(response.bodyBytes());
+        response.release();
+        assertEquals("1 1", runtime.get("T@far"));
+        assertEquals("0 5", runtime.get("T@default"));
+        assertFalse(runtime.containsKey("T@"));
+    }
+
+    @Test
+    void whoIsKeptOutGoesOnWhereTheOthersWere() throws Exception {
+        CompletableFuture<RemotingCommand> held = startPull(1);
+        assertWaits(held);
+        assertEquals(4, bodies(near.call(in("default", pull("G", "T", 0, 1)))).size());
+        assertCode(0, near.call(in("default", commit(4))));
+        assertCode(0, far.call(in("far", commit(2))));
+        assertEquals(4, committed(), "what another zone commits does not count");
+
+        near.channel().close();
+        RemotingCommand turn = held.get(40, TimeUnit.SECONDS);
+        assertCode(ResponseCode.PULL_RETRY_IMMEDIATELY, turn);
+        assertEquals(4, turn.requiredLong("nextBeginOffset"));
+        assertCode(0, far.call(in("far", commit(1))));
+        RemotingCommand now = far.call(in("far", pull("G", "T", 0, 4)));
+        assertEquals(List.of("message 4"), bodies(now));
+        assertCode(0, far.call(in("far", commit(5))));
+        RemotingCommand offset =
+                far.call(
+                        RemotingCommand.request(RequestCode.QUERY_CONSUMER_OFFSET)
+                                .add("consumerGroup", "G")
+                                .add("topic", "T")
+                                .add("queueId", 0));
+        assertEquals(5, offset.requiredLong("offset"));
+    }
+
+    @Test
+    void aConsumerIsWhereItsNetworkIsAtOnce() throws Exception {
+        Client silent = fixture.client();
+        assertCode(0, silent.call(heartbeat("c-silent", "G", "T", "*")));
+        assertEquals(List.of("c-silent"), members(silent, ""));
+        fixture.networks = ZoneNetworks.of(List.of("default@127.0.0.0/8"));
+        assertEquals(List.of("c-near", "c-silent"), members(silent, ""));
+        assertEquals(4, bodies(silent.call(pull("G", "T", 0, 1))).size());
+
+        fixture.networks = ZoneNetworks.of(List.of("office@127.0.0.0/8"));
+        CompletableFuture<RemotingCommand> held = silent.start(pull("G", "T", 0, 1, MAY_WAIT, "*"));
+        assertWaits(held);
+        near.channel().close();
+        far.channel().close();
+        assertEquals(4, bodies(held.get(40, TimeUnit.SECONDS)).size());
+    }
+
+    @Test
+    void aPullThatWaitsForMessagesIsNotGivenThoseOfAnotherZone() throws Exception {
+        near.channel().close();
+        Client sender = fixture.client();
+        CompletableFuture<RemotingCommand> held = startPull(5);
+        assertWaits(held);
+        assertCode(0, sender.call(in("default", heartbeat("c-new", "G", "T", "*"))));
+        assertCode(0, sender.call(send("T", 0, "for the near", "")));
+        assertWaits(held);
+        assertEquals(
+                List.of("for the near"), bodies(sender.call(in("default", pull("G", "T", 0, 5)))));
+    }
+
+    @Test
+    void whoAsksByPopWaitsForItsZonesTurn() throws Exception {
+        CompletableFuture<RemotingCommand> held = far.start(in("far", pop()));
+        assertWaits(held);
+        assertEquals(4, bodies(near.call(in("default", pop()))).size());
+        CompletableFuture<RemotingCommand> waiting = near.start(in("default", pop()));
+        assertWaits(waiting);
+
+        near.channel().close();
+        assertCode(ResponseCode.POLLING_TIMEOUT, held.get(40, TimeUnit.SECONDS));
+        CompletableFuture<RemotingCommand> next = far.start(in("far", pop()));
+        Client sender = fixture.client();
+        assertCode(0, sender.call(send("T", 0, "for the far", "")));
+        assertEquals(List.of("for the far"), bodies(next.get(40, TimeUnit.SECONDS)));
+
+        CompletableFuture<RemotingCommand> late = far.start(in("far", pop()));
+        assertWaits(late);
+        assertCode(0, sender.call(in("default", heartbeat("c-new", "G", "T", "*"))));
+        assertCode(ResponseCode.POLLING_TIMEOUT, late.get(40, TimeUnit.SECONDS));
+    }
+
+    private static RemotingCommand pop() {
+        return RemotingCommand.request(RequestCode.POP_MESSAGE)
+                .add("consumerGroup", "G")
+                .add("topic", "T")
+                .add("queueId", -1)
+                .add("maxMsgNums", 32)
+                .add("invisibleTime", 3_600_000)
+                .add("pollTime", BrokerFixture.HOLD_MS)
+                .add("bornTime", 0)
+                .add("initMode", 0);
+    }
+
+    @Test
+    void onlyTheServedZoneHoldsLocks() throws Exception {
+        assertEquals(Set.of(), locked(far, "far", "c-far"));
+        assertEquals(Set.of(FIRST), locked(near, "default", "c-near"));
+        near.channel().close();
+        Client next = fixture.client();
+        assertEquals(Set.of(), locked(next, "far", "c-far"), "the lock is valid for a while");
+        assertCode(0, next.call(in("default", heartbeat("c-near", "G", "T", "*"))));
+        assertEquals(Set.of(FIRST), locked(next, "default", "c-near"));
+    }
+
+    @Test
+    void aLockGoesOverWhenItsOwnerHearsThatAnotherZoneIsServed() throws Exception {
+        near.channel().close();
+        Client next = fixture.client();
+        awaitServed("far");
+        assertEquals(Set.of(FIRST), locked(far, "far", "c-far"));
+        assertCode(0, next.call(in("default", heartbeat("c-next", "G", "T", "*"))));
+        assertEquals(Set.of(), locked(next, "default", "c-next"));
+        assertEquals(Set.of(), locked(far, "far", "c-far"));
+        assertEquals(Set.of(FIRST), locked(next, "default", "c-next"));
+    }
+
+    /** Until the end of a connection is known. */
+    private void awaitServed(String zone) throws Exception {
+        long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(BrokerFixture.WAIT_S);
+        RemotingCommand answer;
+        do {
+            answer = far.call(in(zone, pull("G", "T", 0, 1)));
+            answer.release();
+        } while (answer.code() != 0 && System.nanoTime() - untilNs < 0);
+        assertFalse(answer.code() != 0, "zone " + zone + " is served");
+    }
+
+    private static Set<MessageQueue> locked(Client client, String zone, String clientId)
+            throws Exception {
+        RemotingCommand response =
+                client.call(
+                        in(zone, RemotingCommand.request(RequestCode.LOCK_BATCH_MQ))
+                                .withBody(
+                                        new LockBatchRequest("G", clientId, false, Set.of(FIRST))
+                                                .encode()));
+        assertCode(0, response);
+        Set<MessageQueue> queues = LockBatchResponse.decode(response.bodyBytes()).locked();
+        response.release();
+        return queues;
+    }
+}

@@ -1,0 +1,145 @@
+package io.waystation.broker.remoting.produce;
+
+import static io.waystation.broker.node.BrokerFixture.assertCode;
+import static io.waystation.broker.node.BrokerFixture.bodies;
+import static io.waystation.broker.node.BrokerFixture.property;
+import static io.waystation.broker.node.BrokerFixture.pull;
+import static io.waystation.broker.node.BrokerFixture.send;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.waystation.broker.node.BrokerFixture;
+import io.waystation.broker.node.BrokerFixture.Client;
+import io.waystation.broker.node.RoutePublisher;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+import io.waystation.spi.access.AccessRules;
+import io.waystation.spi.access.ClientRights;
+import io.waystation.spi.access.Permissions;
+import io.waystation.spi.route.BrokerRoute;
+import io.waystation.wire.Credentials;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.header.SendRequestHeader;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** A client sends to a replica that another has followed as master. */
+final class SendForwarderTest {
+    private static final Permissions NONE = new Permissions(Map.of());
+
+    @RegisterExtension final BrokerFixture old = new BrokerFixture();
+    @RegisterExtension final BrokerFixture master = new BrokerFixture();
+    private final Client client = old.client();
+
+    @BeforeEach
+    void handOver() {
+        depose(old);
+        follow(old, master.broker.endpoint());
+    }
+
+    private static void depose(BrokerFixture replica) {
+        replica.detach();
+        while (replica.routes.hasBroker()) {
+            Thread.onSpinWait();
+        }
+    }
+
+    /** Tells a replica where the master is. */
+    private static void follow(BrokerFixture replica, String address) {
+        publish(replica, address, RoutePublisher.MASTER_ID);
+    }
+
+    private static void publish(BrokerFixture replica, String address, long brokerId) {
+        replica.routes.publish(
+                new BrokerRoute(
+                        "DefaultCluster",
+                        new GroupName("broker-a"),
+                        new NodeId("node-2"),
+                        "default",
+                        brokerId,
+                        address,
+                        Term.NONE));
+    }
+
+    @Test
+    void theMasterTakesWhatComesHereInItsOrder() throws Exception {
+        List<CompletableFuture<RemotingCommand>> answers = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            answers.add(client.start(send("T", 0, "m" + i, "")));
+        }
+        client.channel().sendOneWay(send("T", 0, "m30", ""));
+        for (CompletableFuture<RemotingCommand> answer : answers) {
+            assertCode(ResponseCode.SUCCESS, answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
+        }
+        assertCode(ResponseCode.SUCCESS, client.call(send("T", 0, "m31", "")));
+        assertEquals(
+                IntStream.range(0, 32).mapToObj(i -> "m" + i).toList(),
+                bodies(master.client().call(pull("g", "T", 0, 0))));
+    }
+
+    @Test
+    void whoHasSignedItIsKnownToTheMaster() throws Exception {
+        AccessRules rules =
+                new AccessRules(
+                        true,
+                        Map.of("ann", new ClientRights("ann", "secret-of-ann", true, NONE, NONE)));
+        old.rules = rules;
+        master.rules = rules;
+        RemotingCommand signed = send("T", 0, "m", "");
+        new Credentials("ann", "secret-of-ann").sign(signed);
+        assertCode(ResponseCode.SUCCESS, client.call(signed));
+        assertCode(ResponseCode.NO_PERMISSION, client.call(send("T", 0, "m", "")));
+    }
+
+    @Test
+    void refusesWhatIsForTheMasterAlone() throws Exception {
+        assertCode(ResponseCode.SERVICE_NOT_AVAILABLE, client.call(direct()));
+    }
+
+    @Test
+    void refusesWhatTheMasterAsksItsSenderAbout() throws Exception {
+        String half = property("TRAN_MSG", "true") + property("PGROUP", "producers");
+        assertCode(ResponseCode.SERVICE_NOT_AVAILABLE, client.call(send("T", 0, "m", half)));
+    }
+
+    @Test
+    void twoThatTakeEachOtherForMasterRefuse() throws Exception {
+        depose(master);
+        follow(master, old.broker.endpoint());
+        assertCode(ResponseCode.SERVICE_NOT_AVAILABLE, client.call(send("T", 0, "m", "")));
+    }
+
+    @Test
+    void whatComesDuringAnElectionWaitsForTheMaster() throws Exception {
+        publish(old, master.broker.endpoint(), 1);
+        CompletableFuture<RemotingCommand> answer = client.start(send("T", 0, "m", ""));
+        assertCode(ResponseCode.SERVICE_NOT_AVAILABLE, client.call(direct()));
+        assertFalse(answer.isDone());
+        follow(old, master.broker.endpoint());
+        assertCode(ResponseCode.SUCCESS, answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
+    }
+
+    private static RemotingCommand direct() {
+        return send("T", 0, "m", "").withRemark(SendRequestHeader.FOR_MASTER);
+    }
+
+    @Test
+    void refusesWhileTheMasterCannotBeReachedAndTriesAgain() throws Exception {
+        follow(old, "127.0.0.1:1");
+        assertCode(ResponseCode.SERVICE_NOT_AVAILABLE, client.call(send("T", 0, "m", "")));
+        follow(old, master.broker.endpoint());
+        assertCode(ResponseCode.SUCCESS, client.call(send("T", 0, "m", "")));
+    }
+}

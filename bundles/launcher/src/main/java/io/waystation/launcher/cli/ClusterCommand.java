@@ -1,0 +1,175 @@
+package io.waystation.launcher.cli;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Waystation;
+import io.waystation.launcher.Main;
+import io.waystation.launcher.config.Settings;
+import io.waystation.launcher.home.ExitCode;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.Installation;
+import io.waystation.launcher.home.Logging;
+import io.waystation.launcher.home.NodeLock;
+import io.waystation.launcher.home.NodeState;
+import io.waystation.launcher.home.Role;
+import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.host.FileErrors;
+import io.waystation.launcher.text.ControlCharacters;
+import io.waystation.launcher.text.Terminal;
+import io.waystation.wire.Credentials;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** A command that speaks to a cluster as its clients do. Exit code 1: the cluster said no. */
+public abstract class ClusterCommand implements Callable<Integer> {
+
+    private static final int CONNECT_MS_MAX = 3_000;
+
+    @Option(
+            names = "--nameserver",
+            paramLabel = "HOST:PORT",
+            description = {
+                "Name server of the cluster; several joined by ';'.",
+                "Not given: what the settings of --home say."
+            })
+    private @Nullable String nameServer;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "FILE",
+            description = {
+                "File with the keys of a client user, as 'client-user create' prints them.",
+                "Not given, nor --nameserver: those of the node on --home."
+            })
+    private @Nullable Path keys;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "5",
+            description = "How long to wait for an answer (${DEFAULT-VALUE}).")
+    private int timeoutSeconds;
+
+    @Option(names = "--json", description = "JSON instead of a table.")
+    private boolean json;
+
+    @Spec private @Nullable CommandSpec spec;
+
+    /** What the command does. */
+    public abstract void run(Waystation client) throws Exception;
+
+    @Override
+    public final Integer call() throws Exception {
+        Logging.mute();
+        try (Waystation client = Waystation.connect(options())) {
+            run(client);
+            return ExitCode.STOPPED;
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    private ClientOptions options() throws IOException {
+        int timeoutMs = timeoutMs();
+        String chosen = nameServer == null ? ofTheNode() : nameServer;
+        Optional<Credentials> credentials = credentials();
+        return ClientOptions.of(chosen)
+                .credentials(() -> credentials)
+                .callTimeoutMs(timeoutMs)
+                .connectTimeoutMs(Math.min(timeoutMs, CONNECT_MS_MAX));
+    }
+
+    private Optional<Credentials> credentials() throws IOException {
+        if (keys != null) {
+            return Optional.of(readKeys(keys));
+        }
+        if (nameServer != null) {
+            return Optional.empty();
+        }
+        Path own = home().clientKeys();
+        return Files.isReadable(own) ? Optional.of(Credentials.read(own)) : Optional.empty();
+    }
+
+    private Credentials readKeys(Path file) {
+        try {
+            Credentials read = Credentials.read(file);
+            if (read.secretKey().matches("(['\"]).*\\1")) {
+                warn(file + ": the quotes count as part of secretKey; quote both keys or neither");
+            }
+            return read;
+        } catch (IOException e) {
+            throw new StartException("Cannot read --keys: " + FileErrors.describe(e), e);
+        }
+    }
+
+    public final void warn(String warning) {
+        PrintWriter err = spec().commandLine().getErr();
+        err.println("waystation: warning: " + ControlCharacters.escape(warning));
+        err.flush();
+    }
+
+    public final boolean isPiped() {
+        return ((Main) spec().root().userObject()).isPiped();
+    }
+
+    private Home home() {
+        Main main = (Main) spec().root().userObject();
+        return main.home(Installation.find());
+    }
+
+    /** The name servers of the node that runs on this home, else those that its settings name. */
+    private String ofTheNode() throws IOException {
+        Home home = home();
+        Settings settings = Settings.load(home.settings(), Map.of());
+        String[] list = (String[]) settings.value("nameserver.list");
+        if (list.length > 0) {
+            return String.join(";", list);
+        }
+        String port = settings.advertisedAddress() + ":" + settings.port("nameserver.port");
+        return NodeLock.isTaken(home)
+                ? NodeState.read(home)
+                        .map(state -> state.roles().get(Role.NAMESERVER.word()))
+                        .orElse(port)
+                : port;
+    }
+
+    public final int timeoutMs() {
+        if (timeoutSeconds < 1 || timeoutSeconds > Integer.MAX_VALUE / 1_000) {
+            throw new IllegalArgumentException("--timeout must be positive: " + timeoutSeconds);
+        }
+        return timeoutSeconds * 1_000;
+    }
+
+    public final boolean json() {
+        return json;
+    }
+
+    public final PrintWriter out() {
+        return Terminal.guard(spec().commandLine().getOut());
+    }
+
+    public final void print(Table table) {
+        out().print(json ? table.json() : table.text());
+        out().flush();
+    }
+
+    private CommandSpec spec() {
+        CommandSpec set = spec;
+        if (set == null) {
+            throw new IllegalStateException("not called by the command line");
+        }
+        return set;
+    }
+}

@@ -1,0 +1,67 @@
+package io.waystation.launcher.cli;
+
+import io.waystation.launcher.text.Terminal;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Rows with named columns, as aligned text for people or as JSON for scripts. */
+public final class Table {
+
+    private static final String GAP = "  ";
+
+    private final List<String> columns;
+    private final List<Map<String, Object>> rows = new ArrayList<>();
+
+    public Table(String... columns) {
+        this.columns = List.of(columns);
+    }
+
+    /**
+     * Adds a row.
+     *
+     * @param values {@code Boolean}, {@code Number} or text, one per column
+     */
+    public Table row(Object... values) {
+        Map<String, Object> row = new LinkedHashMap<>();
+        for (int i = 0; i < columns.size(); i++) {
+            row.put(columns.get(i), values[i]);
+        }
+        rows.add(row);
+        return this;
+    }
+
+    /** A line with the columns' names, then one per row. */
+    public String text() {
+        StringBuilder text = new StringBuilder();
+        line(text, columns.stream().map(String::toUpperCase).toList());
+        for (Map<String, Object> row : rows) {
+            line(text, row.values().stream().map(Terminal::oneLine).toList());
+        }
+        return text.toString();
+    }
+
+    private void line(StringBuilder text, List<String> cells) {
+        StringBuilder line = new StringBuilder();
+        for (int i = 0; i < cells.size(); i++) {
+            line.append(cells.get(i)).append(" ".repeat(width(i) - cells.get(i).length()));
+            line.append(GAP);
+        }
+        text.append(line.toString().stripTrailing()).append(System.lineSeparator());
+    }
+
+    private int width(int column) {
+        String name = columns.get(column);
+        return rows.stream()
+                .mapToInt(row -> Terminal.oneLine(row.get(name)).length())
+                .reduce(name.length(), Math::max);
+    }
+
+    /** A JSON array of objects, one line each. */
+    public String json() {
+        return rows.stream().map(Json::of).collect(Collectors.joining(",\n ", "[", "]\n"));
+    }
+}

@@ -1,0 +1,171 @@
+package io.waystation.launcher.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+
+import io.waystation.launcher.cli.BackupTable;
+import io.waystation.launcher.cli.CommandGroup;
+import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Table;
+import io.waystation.launcher.home.ExitCode;
+import io.waystation.launcher.home.StartException;
+import io.waystation.store.lmdb.backup.Backup;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+
+@Command(
+        name = "backup",
+        description = {
+            "Backups of broker groups: make them while the node runs, check and restore them",
+            "without it. So far for groups with strategy single."
+        },
+        subcommands = {
+            BackupCommand.Create.class,
+            BackupCommand.List.class,
+            BackupCommand.Verify.class,
+            RestoreCommand.class
+        })
+public final class BackupCommand extends CommandGroup {
+
+    private static final String PATH = "/backups";
+    private static final String[] COLUMNS = {
+        "group",
+        "state",
+        "bytesDone",
+        "bytesTotal",
+        "files",
+        "position",
+        "durationMs",
+        "folder",
+        "failure"
+    };
+
+    @Command(
+            name = "create",
+            description = {
+                "Makes a backup while the node runs and messages come and go: everything that was",
+                "acknowledged before is in it. It goes on when this command is ended."
+            })
+    static final class Create extends ConsoleCommand {
+        private static final long LOOK_AGAIN_NS = 200_000_000;
+        private static final int PERCENT_STEP = 10;
+
+        @Option(
+                names = "--group",
+                paramLabel = "GROUP",
+                defaultValue = "all",
+                description = "One group, or all of the node (${DEFAULT-VALUE}).")
+        private String group = "";
+
+        @Option(
+                names = "--to",
+                paramLabel = "DIR",
+                required = true,
+                description = {
+                    "An empty folder on the node, or one that is not there yet;",
+                    "each group gets a folder in it."
+                })
+        private Path to = Path.of("");
+
+        private final Map<Long, Long> percentTold = new HashMap<>();
+
+        @Override
+        public void run(ConsoleClient client) {
+            String folder = to.toAbsolutePath().normalize().toString();
+            Set<Long> begun = new HashSet<>();
+            client.post(PATH, Map.of("group", group, "to", folder))
+                    .forEach(run -> begun.add(run.path("id").asLong()));
+            ArrayNode ours = look(client, begun);
+            while (!isOver(ours)) {
+                LockSupport.parkNanos(LOOK_AGAIN_NS);
+                ours = look(client, begun);
+            }
+            print(ours, COLUMNS);
+            for (JsonNode run : ours) {
+                if (!run.path("failure").asText().isEmpty()) {
+                    throw new StartException(run.path("failure").asText());
+                }
+            }
+        }
+
+        private ArrayNode look(ConsoleClient client, Set<Long> begun) {
+            ArrayNode ours = JsonNodeFactory.instance.arrayNode();
+            for (JsonNode run : client.get(PATH)) {
+                if (begun.contains(run.path("id").asLong())) {
+                    ours.add(run);
+                    tell(run);
+                }
+            }
+            if (ours.size() != begun.size()) {
+                throw new StartException("The node has forgotten the backup: was it restarted?");
+            }
+            return ours;
+        }
+
+        private void tell(JsonNode run) {
+            long total = Math.max(1, run.path("bytesTotal").asLong());
+            long percent = run.path("bytesDone").asLong() * 100 / total;
+            long told = percentTold.getOrDefault(run.path("id").asLong(), 0L);
+            if (percent >= told + PERCENT_STEP) {
+                percentTold.put(run.path("id").asLong(), percent);
+                err().println(run.path("group").asText() + ": " + percent + " %");
+                err().flush();
+            }
+        }
+
+        private static boolean isOver(ArrayNode runs) {
+            for (JsonNode run : runs) {
+                String state = run.path("state").asText();
+                if (!state.equals("DONE") && !state.equals("FAILED")) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    @Command(name = "list", description = "The backups that were begun since the node was started.")
+    static final class List extends ConsoleCommand {
+        @Override
+        public void run(ConsoleClient client) {
+            print(client.get(PATH), COLUMNS);
+        }
+    }
+
+    @Command(
+            name = "verify",
+            description = {
+                "Checks a backup: each file by its checksum, then each message. Needs no node.",
+                "Exit code 1: it is damaged, or not whole."
+            })
+    static final class Verify implements Callable<Integer> {
+
+        @Parameters(paramLabel = "DIR", description = "What create was given, or a folder in it.")
+        private Path folder = Path.of("");
+
+        @Option(names = "--json", description = "JSON instead of a table.")
+        private boolean json;
+
+        @Override
+        public Integer call() {
+            Table table = BackupTable.empty();
+            for (Backup backup : BackupTable.read(folder)) {
+                BackupTable.add(table, backup, BackupTable.verify(backup), backup.folder());
+            }
+            System.out.print(json ? table.json() : table.text());
+            return ExitCode.STOPPED;
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package io.waystation.launcher.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+
+import io.waystation.launcher.cli.CommandGroup;
+import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.home.StartException;
+import io.waystation.wire.Credentials;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+@Command(
+        name = "client-user",
+        description = {
+            "Client users: who sends and receives with which keys, what they may do, and whether",
+            "others are refused. Takes an administrator: --console and --user."
+        },
+        subcommands = {
+            ClientUserCommand.ListAll.class,
+            ClientUserCommand.Create.class,
+            ClientUserCommand.Change.class,
+            ClientUserCommand.Remove.class,
+            ClientUserCommand.AccessControl.class
+        })
+public final class ClientUserCommand extends CommandGroup {
+
+    private static final String PATH = "/client-users";
+    private static final String CONTROL = "/access-control";
+    private static final String[] USER = {"accessKey", "administrator", "topics", "groups"};
+    private static final String[] CLIENT = {"id", "address", "accessKey", "refusal"};
+
+    private static String path(String accessKey) {
+        return PATH + "/" + ConsoleClient.encoded(accessKey);
+    }
+
+    /** What a user may do, as far as it is said. */
+    static final class Rights {
+
+        @Option(
+                names = "--topic",
+                paramLabel = "NAME=PERMISSION",
+                description = {
+                    "What he may do with a topic: PUB, SUB, PUB|SUB or DENY. For NAME also a",
+                    "beginning with a '*', or '*' for all others. What is not named is denied."
+                })
+        private Map<String, String> topics = new LinkedHashMap<>();
+
+        @Option(
+                names = "--group",
+                paramLabel = "NAME=PERMISSION",
+                description = "The same of a consumer group: SUB or DENY.")
+        private Map<String, String> groups = new LinkedHashMap<>();
+
+        @Option(
+                names = "--administrator",
+                paramLabel = "true|false",
+                arity = "0..1",
+                fallbackValue = "true",
+                description = "Whether he may do everything, with mqadmin, too.")
+        private @Nullable Boolean administrator;
+
+        private Map<String, Object> body() {
+            Map<String, Object> body = new LinkedHashMap<>();
+            body.put("topics", topics);
+            body.put("groups", groups);
+            if (administrator != null) {
+                body.put("administrator", administrator);
+            }
+            return body;
+        }
+    }
+
+    @Command(name = "list", description = "Client users and what they may do.")
+    static final class ListAll extends ConsoleCommand {
+        @Override
+        public void run(ConsoleClient client) {
+            print(client.get(PATH), USER);
+        }
+    }
+
+    @Command(
+            name = "create",
+            description = {
+                "Makes a client user, and prints his keys: the secret one is not told again.",
+                "They can be kept as they are as a file for --keys, or as mqadmin's tools.yml."
+            })
+    static final class Create extends ConsoleCommand {
+
+        @Parameters(paramLabel = "ACCESS_KEY")
+        private String accessKey = "";
+
+        @Mixin private Rights rights = new Rights();
+
+        @Option(
+                names = "--keys",
+                paramLabel = "FILE",
+                description = "Of somebody who has keys already: file with his secret key.")
+        private @Nullable Path keys;
+
+        @Override
+        public void run(ConsoleClient client) {
+            Map<String, Object> body = rights.body();
+            body.put("accessKey", accessKey);
+            if (keys != null) {
+                body.put("secretKey", secretKey(keys));
+            }
+            JsonNode made = client.post(PATH, body);
+            out().print(
+                            isJson()
+                                    ? made + System.lineSeparator()
+                                    : new Credentials(
+                                                    made.path("accessKey").asText(),
+                                                    made.path("secretKey").asText())
+                                            .text());
+            out().flush();
+        }
+
+        private static String secretKey(Path file) {
+            try {
+                return Credentials.read(file).secretKey();
+            } catch (IOException | IllegalArgumentException e) {
+                throw new StartException("The keys cannot be read: " + e.getMessage(), e);
+            }
+        }
+    }
+
+    @Command(
+            name = "change",
+            description = {
+                "Changes what a client user may do, as far as it is said; NAME= takes a permission",
+                "away. It holds on every node within three seconds."
+            })
+    static final class Change extends ConsoleCommand {
+
+        @Parameters(paramLabel = "ACCESS_KEY")
+        private String accessKey = "";
+
+        @Mixin private Rights rights = new Rights();
+
+        @Override
+        public void run(ConsoleClient client) {
+            printOne(client.post(path(accessKey), rights.body()), USER);
+        }
+    }
+
+    @Command(name = "remove", description = "Removes a client user. Who uses his keys is refused.")
+    static final class Remove extends ConsoleCommand {
+
+        @Parameters(paramLabel = "ACCESS_KEY")
+        private String accessKey = "";
+
+        @Option(names = "--dry-run", description = "Only says which clients use his keys now.")
+        private boolean isDryRun;
+
+        @Override
+        public void run(ConsoleClient client) {
+            if (isDryRun) {
+                ArrayNode using = JsonNodeFactory.instance.arrayNode();
+                for (JsonNode seen : client.get(CONTROL).path("clients")) {
+                    if (seen.path("accessKey").asText().equals(accessKey)) {
+                        using.add(seen);
+                    }
+                }
+                print(using, CLIENT);
+            } else {
+                client.delete(path(accessKey));
+            }
+        }
+    }
+
+    @Command(
+            name = "access-control",
+            description = {
+                "Says whether clients are refused what their user may not do, and lists those that",
+                "are there now with what speaks against them: look at it before you switch it on."
+            })
+    static final class AccessControl extends ConsoleCommand {
+
+        /** What can be asked for. */
+        enum Wanted {
+            on,
+            off
+        }
+
+        @Parameters(
+                paramLabel = "on|off",
+                arity = "0..1",
+                description = "Switches it, for all nodes. Not given: only looks.")
+        private @Nullable Wanted wanted;
+
+        @Override
+        public void run(ConsoleClient client) {
+            JsonNode now =
+                    wanted == null
+                            ? client.get(CONTROL)
+                            : client.post(CONTROL, Map.of("on", wanted == Wanted.on));
+            if (isJson()) {
+                out().println(now);
+                out().flush();
+            } else {
+                out().println("access control is " + (now.path("on").asBoolean() ? "on" : "off"));
+                print(now.path("clients"), CLIENT);
+            }
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.waystation.launcher.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+
+import io.waystation.launcher.cli.CommandGroup;
+import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.home.StartException;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.util.Map;
+
+@Command(
+        name = "dr",
+        description = "Shows the link between two sites, and moves the primary role between them.",
+        subcommands = {
+            DrCommand.Status.class,
+            DrCommand.Switchover.class,
+            DrCommand.Failover.class,
+            DrCommand.Reseed.class
+        })
+public final class DrCommand extends CommandGroup {
+    @Command(
+            name = "status",
+            description = "Shows each group's primary, link state and lag (-1: unknown).")
+    static final class Status extends ConsoleCommand {
+        @Override
+        public void run(ConsoleClient client) {
+            printStatus(this, client);
+        }
+    }
+
+    private static void printStatus(ConsoleCommand command, ConsoleClient client) {
+        command.print(
+                client.get("/dr"),
+                "group",
+                "primary",
+                "mirror",
+                "epoch",
+                "state",
+                "lagMessages",
+                "lagBytes",
+                "lagSeconds",
+                "detail");
+    }
+
+    /** A command that changes nothing without {@code --yes}. */
+    abstract static class Confirmed extends ConsoleCommand {
+        @Option(
+                names = "--yes",
+                description = "Confirms the change; without it, only the status is shown.")
+        private boolean isConfirmed;
+
+        final void requireConfirmation(ConsoleClient client, String consequence) {
+            if (!isConfirmed) {
+                printStatus(this, client);
+                throw new StartException(
+                        "Nothing was changed. " + consequence + " Add --yes to continue.");
+            }
+        }
+    }
+
+    /** A command that moves the primary role. */
+    abstract static class Move extends Confirmed {
+        @Option(
+                names = "--to",
+                paramLabel = "SITE",
+                required = true,
+                description = "The new primary site.")
+        private String site = "";
+
+        @Option(
+                names = "--group",
+                paramLabel = "GROUP",
+                description = "One broker group instead of all.")
+        private String group = "";
+
+        final void move(ConsoleClient client, String path, String consequence) {
+            requireConfirmation(client, consequence);
+            JsonNode report = client.post(path, Map.of("to", site, "group", group));
+            print(report, "group", "primary", "epoch", "changed", "position");
+            ArrayNode digests = JsonNodeFactory.instance.arrayNode();
+            report.forEach(moved -> moved.path("digests").forEach(digests::add));
+            if (!isJson() && !digests.isEmpty()) {
+                out().println();
+                print(digests, "group", "site", "position", "queues", "offsets", "state");
+            }
+        }
+    }
+
+    @Command(
+            name = "switchover",
+            description =
+                    "Moves the primary role to the other site without loss, and reverses the link.")
+    static final class Switchover extends Move {
+        @Override
+        public void run(ConsoleClient client) {
+            move(
+                    client,
+                    "/dr/switchover",
+                    "A switchover pauses writes until the mirror has caught up.");
+        }
+    }
+
+    @Command(name = "failover", description = "Promotes the mirror after the primary site is lost.")
+    static final class Failover extends Move {
+        @Override
+        public void run(ConsoleClient client) {
+            move(
+                    client,
+                    "/dr/failover",
+                    "Make sure that the primary site is down. Messages that the mirror lacks are"
+                            + " unavailable until that site returns.");
+        }
+    }
+
+    @Command(
+            name = "reseed",
+            description =
+                    "Replaces a blocked mirror with a snapshot of the primary; its old data is set"
+                            + " aside.")
+    static final class Reseed extends Confirmed {
+        @Option(
+                names = "--site",
+                paramLabel = "SITE",
+                required = true,
+                description = "The mirror site.")
+        private String site = "";
+
+        @Option(
+                names = "--group",
+                paramLabel = "GROUP",
+                required = true,
+                description = "The broker group.")
+        private String group = "";
+
+        @Override
+        public void run(ConsoleClient client) {
+            requireConfirmation(
+                    client, "The mirror cannot take over until the snapshot is installed.");
+            JsonNode unused = client.post("/dr/reseed", Map.of("site", site, "group", group));
+            printStatus(this, client);
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.waystation.launcher.cli.admin;
+
+import io.waystation.client.Admin;
+import io.waystation.client.Waystation;
+import io.waystation.launcher.cli.ClusterCommand;
+import io.waystation.launcher.cli.CommandGroup;
+import io.waystation.launcher.cli.Table;
+import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.text.Timestamps;
+import io.waystation.wire.body.SubscriptionGroupConfig;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.time.ZoneId;
+import java.time.format.DateTimeParseException;
+import java.util.Locale;
+
+@Command(
+        name = "group",
+        description = "Consumer groups: which there are, how far they are; make, move and delete.",
+        subcommands = {
+            GroupCommand.List.class,
+            GroupCommand.Show.class,
+            GroupCommand.Create.class,
+            GroupCommand.Reset.class,
+            GroupCommand.Delete.class
+        })
+public final class GroupCommand extends CommandGroup {
+
+    @Command(name = "list", description = "The groups, their members that are connected.")
+    static final class List extends ClusterCommand {
+
+        @Override
+        public void run(Waystation client) {
+            Admin admin = client.admin();
+            Table table = new Table("group", "members", "retries");
+            admin.groups()
+                    .forEach(
+                            (name, settings) ->
+                                    table.row(
+                                            name,
+                                            admin.members(name).size(),
+                                            settings.retryMaxTimes()));
+            print(table);
+        }
+    }
+
+    @Command(name = "show", description = "How far a group is in each queue.")
+    static final class Show extends ClusterCommand {
+
+        @Parameters(paramLabel = "GROUP")
+        private String group = "";
+
+        @Override
+        public void run(Waystation client) {
+            Admin admin = client.admin();
+            mustExist(admin, group);
+            Table table = new Table("topic", "queue", "committed", "next", "lag");
+            admin.progress(group)
+                    .forEach(
+                            (queue, offset) ->
+                                    table.row(
+                                            queue.topic(),
+                                            queue.brokerName() + "/" + queue.queueId(),
+                                            offset.consumerOffset(),
+                                            offset.brokerOffset(),
+                                            offset.brokerOffset() - offset.consumerOffset()));
+            print(table);
+        }
+    }
+
+    @Command(name = "create", description = "Makes a group on every broker group, or changes it.")
+    static final class Create extends ClusterCommand {
+
+        @Parameters(paramLabel = "GROUP")
+        private String group = "";
+
+        @Option(
+                names = "--retries",
+                paramLabel = "NUMBER",
+                defaultValue = "16",
+                description = "Redeliveries before a message is a dead letter (${DEFAULT-VALUE}).")
+        private int retries;
+
+        @Override
+        public void run(Waystation client) {
+            if (retries < 0) {
+                throw new IllegalArgumentException("--retries is negative: " + retries);
+            }
+            client.admin().putGroup(new SubscriptionGroupConfig(group, retries));
+            print(new Table("group", "retries").row(group, retries));
+        }
+    }
+
+    @Command(
+            name = "reset",
+            description = {
+                "Has a group go on elsewhere in a topic.",
+                "Its members have to be stopped first."
+            })
+    static final class Reset extends ClusterCommand {
+
+        @Parameters(index = "0", paramLabel = "GROUP")
+        private String group = "";
+
+        @Parameters(index = "1", paramLabel = "TOPIC")
+        private String topic = "";
+
+        @Option(
+                names = "--to",
+                required = true,
+                paramLabel = "earliest|latest|TIME",
+                description =
+                        "TIME is 2026-01-31T13:00:00Z, or '2026-01-31 13:00:00' in this machine's"
+                                + " time zone.")
+        private String to = "";
+
+        @Override
+        public void run(Waystation client) {
+            long timeMs = timeMs();
+            // Not an error: offsets may be set before a group's first consumer starts.
+            if (!client.admin().groups().containsKey(group)) {
+                warn(
+                        "group "
+                                + group
+                                + " does not exist yet; check the name with 'waystation group"
+                                + " list'");
+            }
+            Table table = new Table("queue", "offset");
+            client.admin()
+                    .resetOffsets(group, topic, timeMs)
+                    .forEach(
+                            (queue, offset) ->
+                                    table.row(queue.brokerName() + "/" + queue.queueId(), offset));
+            print(table);
+        }
+
+        private long timeMs() {
+            return switch (to.toLowerCase(Locale.ROOT)) {
+                case "earliest" -> 0;
+                case "latest" -> -1;
+                default -> {
+                    try {
+                        yield Timestamps.parse(to, ZoneId.systemDefault()).toEpochMilli();
+                    } catch (DateTimeParseException e) {
+                        throw new IllegalArgumentException(
+                                "--to is earliest, latest or a time like 2026-01-31T13:00:00Z, not"
+                                        + " '"
+                                        + to
+                                        + "'",
+                                e);
+                    }
+                }
+            };
+        }
+    }
+
+    @Command(name = "delete", description = "Deletes a group with its offsets.")
+    static final class Delete extends ClusterCommand {
+
+        @Parameters(paramLabel = "GROUP")
+        private String group = "";
+
+        @Override
+        public void run(Waystation client) {
+            mustExist(client.admin(), group);
+            client.admin().deleteGroup(group);
+            print(new Table("deleted").row(group));
+        }
+    }
+
+    private static void mustExist(Admin admin, String group) {
+        if (!admin.groups().containsKey(group)) {
+            throw new StartException("There is no group " + group);
+        }
+    }
+}

@@ -1,0 +1,255 @@
+package io.waystation.launcher.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.launcher.cli.CommandGroup;
+import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.launcher.cli.ConsoleCommand;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.util.Map;
+
+@Command(
+        name = "jms",
+        description = "JMS queues, topics, subscriptions and transactions in doubt.",
+        subcommands = {
+            JmsCommands.List.class,
+            JmsCommands.Put.class,
+            JmsCommands.Delete.class,
+            JmsCommands.Browse.class,
+            JmsCommands.Purge.class,
+            JmsCommands.Move.class,
+            JmsCommands.Retry.class,
+            JmsCommands.Subscriptions.class,
+            JmsCommands.Unsubscribe.class,
+            JmsCommands.Transactions.class,
+            JmsCommands.Resolve.class
+        })
+public final class JmsCommands extends CommandGroup {
+    private static final String QUEUES = "/jms/queues";
+
+    private static String path(String collection, String name, String action) {
+        return collection + "/-" + action + "?name=" + ConsoleClient.encoded(name);
+    }
+
+    /** Chooses between queues and topics. */
+    static final class Kind {
+        @Option(names = "--topic", description = "Applies to JMS topics instead of queues.")
+        private boolean isTopic;
+
+        String collection() {
+            return isTopic ? "/jms/topics" : QUEUES;
+        }
+    }
+
+    /** Guards a command that cannot be undone. */
+    static final class Confirmation {
+        @Option(names = "--yes", required = true, description = "Confirms; this cannot be undone.")
+        boolean isGiven;
+    }
+
+    /** A command on one destination. */
+    abstract static class OnDestination extends ConsoleCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "Name of the destination.")
+        String name = "";
+    }
+
+    /** A command on some messages of a destination. */
+    abstract static class OnMessages extends OnDestination {
+        @Option(
+                names = "--selector",
+                paramLabel = "SELECTOR",
+                description = "Only messages that match this JMS selector.")
+        String selector = "";
+    }
+
+    @Command(name = "list", description = "Lists queues or topics with depth and consumers.")
+    static final class List extends ConsoleCommand {
+        @Mixin Kind kind = new Kind();
+
+        @Override
+        public void run(ConsoleClient client) {
+            print(
+                    client.get(kind.collection()),
+                    "name",
+                    "depth",
+                    "bytes",
+                    "delivering",
+                    "scheduled",
+                    "consumers",
+                    "rocketmqTopic");
+        }
+    }
+
+    @Command(name = "put", description = "Creates a destination or changes its settings.")
+    static final class Put extends OnDestination {
+        @Mixin Kind kind = new Kind();
+
+        @Parameters(
+                index = "1..*",
+                paramLabel = "SETTING=VALUE",
+                description =
+                        "messagesMax, bytesMax, deliveriesMax, redeliveryDelayMs, rocketmqTopic.")
+        private Map<String, String> settings = Map.of();
+
+        @Override
+        public void run(ConsoleClient client) {
+            printOne(
+                    client.put(path(kind.collection(), name, ""), settings),
+                    "name",
+                    "messagesMax",
+                    "bytesMax",
+                    "deliveriesMax",
+                    "redeliveryDelayMs",
+                    "rocketmqTopic");
+        }
+    }
+
+    @Command(name = "delete", description = "Deletes a destination and its messages.")
+    static final class Delete extends OnDestination {
+        @Mixin Kind kind = new Kind();
+        @Mixin Confirmation confirmation = new Confirmation();
+
+        @Override
+        public void run(ConsoleClient client) {
+            client.delete(path(kind.collection(), name, ""));
+        }
+    }
+
+    @Command(name = "browse", description = "Shows a page of a queue without consuming it.")
+    static final class Browse extends OnMessages {
+        @Option(names = "--cursor", paramLabel = "CURSOR", description = "Where the page starts.")
+        private long cursor;
+
+        @Override
+        public void run(ConsoleClient client) {
+            JsonNode page =
+                    client.get(
+                            path(QUEUES, name, "/messages")
+                                    + "&cursor="
+                                    + cursor
+                                    + "&selector="
+                                    + ConsoleClient.encoded(selector));
+            print(page.path("messages"), "id", "destination", "priority", "bodyBytes", "preview");
+            if (!page.path("next").asText().isEmpty()) {
+                err().println("Next page: --cursor " + page.path("next").asText());
+                err().flush();
+            }
+        }
+    }
+
+    @Command(name = "purge", description = "Deletes the messages that no consumer holds.")
+    static final class Purge extends OnMessages {
+        @Mixin Kind kind = new Kind();
+        @Mixin Confirmation confirmation = new Confirmation();
+
+        @Override
+        public void run(ConsoleClient client) {
+            printOne(
+                    client.post(
+                            path(kind.collection(), name, "/purge"), Map.of("selector", selector)),
+                    "messages");
+        }
+    }
+
+    @Command(name = "move", description = "Moves messages to another queue.")
+    static final class Move extends OnMessages {
+        @Parameters(index = "1", paramLabel = "TARGET", description = "An existing queue.")
+        private String target = "";
+
+        @Override
+        public void run(ConsoleClient client) {
+            printOne(
+                    client.post(
+                            path(QUEUES, name, "/move"),
+                            Map.of("selector", selector, "target", target)),
+                    "messages");
+        }
+    }
+
+    @Command(name = "retry", description = "Returns dead letters to where their delivery failed.")
+    static final class Retry extends OnMessages {
+        @Override
+        public void run(ConsoleClient client) {
+            printOne(
+                    client.post(path(QUEUES, name, "/retry"), Map.of("selector", selector)),
+                    "messages");
+        }
+    }
+
+    @Command(name = "subscriptions", description = "Lists the subscriptions to JMS topics.")
+    static final class Subscriptions extends ConsoleCommand {
+        @Override
+        public void run(ConsoleClient client) {
+            print(
+                    client.get("/jms/subscriptions"),
+                    "id",
+                    "topic",
+                    "clientId",
+                    "name",
+                    "durable",
+                    "depth",
+                    "consumers",
+                    "selector");
+        }
+    }
+
+    @Command(name = "unsubscribe", description = "Deletes a durable subscription and its messages.")
+    static final class Unsubscribe extends ConsoleCommand {
+        @Parameters(paramLabel = "ID", description = "As 'jms subscriptions' shows it.")
+        private long id;
+
+        @Mixin Confirmation confirmation = new Confirmation();
+
+        @Override
+        public void run(ConsoleClient client) {
+            client.delete("/jms/subscriptions/" + id);
+        }
+    }
+
+    @Command(name = "transactions", description = "Lists the XA branches in doubt.")
+    static final class Transactions extends ConsoleCommand {
+        @Override
+        public void run(ConsoleClient client) {
+            print(
+                    client.get("/jms/transactions"),
+                    "xid",
+                    "state",
+                    "startedAtMs",
+                    "sends",
+                    "acknowledgements");
+        }
+    }
+
+    @Command(
+            name = "resolve",
+            description = "Decides an XA branch without its transaction manager.")
+    static final class Resolve extends ConsoleCommand {
+        /** Spelt as on the command line and in the API. */
+        enum Decision {
+            commit,
+            rollback,
+            forget
+        }
+
+        @Parameters(
+                index = "0",
+                paramLabel = "XID",
+                description = "As 'jms transactions' shows it.")
+        private String xid = "";
+
+        @Parameters(index = "1", paramLabel = "DECISION", description = "${COMPLETION-CANDIDATES}.")
+        private Decision decision = Decision.forget;
+
+        @Mixin Confirmation confirmation = new Confirmation();
+
+        @Override
+        public void run(ConsoleClient client) {
+            client.post(path("/jms/transactions", xid, "/" + decision), Map.of());
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package io.waystation.launcher.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.waystation.launcher.cli.CommandGroup;
+import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.home.StartException;
+import io.waystation.spi.file.DurableFiles;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+@Command(
+        name = "quarantine",
+        description = {
+            "What replicas of this node had to cut off their logs when another had become master:",
+            "list it, export it, store its messages again, remove it."
+        },
+        subcommands = {
+            QuarantineCommand.ListTails.class,
+            QuarantineCommand.Export.class,
+            QuarantineCommand.Republish.class,
+            QuarantineCommand.Remove.class
+        })
+public final class QuarantineCommand extends CommandGroup {
+    private static final String PATH = "/quarantine";
+    private static final String NEXT = "next";
+
+    private static String path(String id) {
+        return PATH + "/" + ConsoleClient.encoded(id);
+    }
+
+    @Command(name = "list", description = "What all groups of the node keep.")
+    static final class ListTails extends ConsoleCommand {
+        private static final String[] COLUMNS = {
+            "id",
+            "group",
+            "keptAt",
+            "term",
+            "cutByTerm",
+            "firstIndex",
+            "lastIndex",
+            "messages",
+            "topics",
+            "bytes"
+        };
+
+        @Override
+        public void run(ConsoleClient client) {
+            print(client.get(PATH), COLUMNS);
+        }
+    }
+
+    /** About one tail. */
+    abstract static class OfTail extends ConsoleCommand {
+        @Parameters(paramLabel = "ID", description = "As list says.")
+        private String id = "";
+
+        final String id() {
+            return id;
+        }
+    }
+
+    @Command(
+            name = "export",
+            description = {
+                "Writes the messages into DIR/messages.jsonl, a JSON object in each line; its",
+                "body is base64."
+            })
+    static final class Export extends OfTail {
+        private static final String FILE = "messages.jsonl";
+
+        @Option(
+                names = "--out",
+                paramLabel = "DIR",
+                required = true,
+                description = "An empty folder here, or one that is not there yet.")
+        private Path out = Path.of("");
+
+        @Override
+        public void run(ConsoleClient client) {
+            try {
+                refuseUnlessEmpty();
+                Path whole = out.resolve(FILE);
+                Path part = out.resolve(FILE + ".part");
+                long messages = 0;
+                // The first answer comes before anything is made: there may be no such tail.
+                JsonNode some = ask(client, 0);
+                Files.createDirectories(out);
+                try (BufferedWriter writer = Files.newBufferedWriter(part)) {
+                    messages += write(some, writer);
+                    while (some.path(NEXT).asLong() >= 0) {
+                        some = ask(client, some.path(NEXT).asLong());
+                        messages += write(some, writer);
+                    }
+                }
+                // The operator may delete the quarantined messages right after the export.
+                DurableFiles.fsync(part);
+                DurableFiles.move(part, whole);
+                tell(whole, messages);
+            } catch (IOException e) {
+                throw new StartException("The folder " + out + " cannot be written: " + e, e);
+            }
+        }
+
+        private void refuseUnlessEmpty() throws IOException {
+            if (Files.exists(out)) {
+                try (Stream<Path> there = Files.list(out)) {
+                    if (there.findAny().isPresent()) {
+                        throw new StartException(
+                                out + " is not empty: an export takes a folder of its own");
+                    }
+                }
+            }
+        }
+
+        private JsonNode ask(ConsoleClient client, long from) {
+            return client.get(path(id()) + "/messages?from=" + from);
+        }
+
+        private static int write(JsonNode some, BufferedWriter writer) throws IOException {
+            JsonNode messages = some.path("messages");
+            for (JsonNode message : messages) {
+                writer.write(message.toString());
+                writer.write('\n');
+            }
+            return messages.size();
+        }
+
+        private void tell(Path file, long messages) {
+            ObjectNode done = JsonNodeFactory.instance.objectNode();
+            done.put("id", id()).put("messages", messages).put("file", file.toString());
+            printOne(done, "id", "messages", "file");
+        }
+    }
+
+    @Command(
+            name = "republish",
+            description = {
+                "Has the group's present master store the messages again, as new ones at the end",
+                "of their queues. One that is stored already, by its sender's id, is not stored",
+                "twice: the command can be given again when it was cut short. Delayed messages,",
+                "those of transactions and of the system's topics are left out."
+            })
+    static final class Republish extends OfTail {
+        @Option(
+                names = "--dry-run",
+                description = "Only says how many there are of each topic, and what would be done.")
+        private boolean isDryRun;
+
+        @Override
+        public void run(ConsoleClient client) {
+            Map<List<String>, Long> counts = new LinkedHashMap<>();
+            long from = 0;
+            while (from >= 0) {
+                JsonNode some =
+                        client.post(
+                                path(id()) + "/republish",
+                                Map.of("from", from, "preview", isDryRun));
+                for (JsonNode count : some.path("counts")) {
+                    counts.merge(
+                            List.of(count.path("topic").asText(), count.path("result").asText()),
+                            count.path("messages").asLong(),
+                            Long::sum);
+                }
+                from = some.path(NEXT).asLong();
+            }
+            ArrayNode rows = JsonNodeFactory.instance.arrayNode();
+            counts.forEach(
+                    (what, messages) ->
+                            rows.addObject()
+                                    .put("topic", what.getFirst())
+                                    .put("messages", messages)
+                                    .put("result", what.getLast()));
+            print(rows, "topic", "messages", "result");
+        }
+    }
+
+    @Command(name = "remove", description = "Deletes what is kept, for good.")
+    static final class Remove extends OfTail {
+        @Option(names = "--yes", required = true, description = "That this is meant.")
+        @SuppressWarnings("UnusedVariable") // read by the command line
+        private boolean yes;
+
+        @Override
+        public void run(ConsoleClient client) {
+            client.delete(path(id()));
+        }
+    }
+}

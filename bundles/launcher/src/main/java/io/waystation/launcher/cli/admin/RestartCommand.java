@@ -1,0 +1,103 @@
+package io.waystation.launcher.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.home.StartException;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+
+@Command(
+        name = "restart",
+        description = {
+            "Restarts a node: says what that means for each of its broker groups, then waits until",
+            "it is back and its replicas are in sync again. Exit code 1: not within --timeout."
+        })
+final class RestartCommand extends ConsoleCommand {
+
+    private static final long LOOK_AGAIN_NS = 300_000_000;
+
+    @Parameters(paramLabel = "NODE")
+    private String node = "";
+
+    @Option(names = "--dry-run", description = "Only says what it would mean.")
+    private boolean isDryRun;
+
+    @Override
+    public void run(ConsoleClient client) {
+        String path = "/nodes/" + ConsoleClient.encoded(node) + "/restart";
+        print(client.get(path), "group", "outcome", "next");
+        if (!isDryRun) {
+            long before = self(client).path("startedMs").asLong();
+            JsonNode unused = client.post(path, Map.of());
+            awaitReturn(client, before);
+        }
+    }
+
+    private void awaitReturn(ConsoleClient asked, long before) {
+        long startNs = System.nanoTime();
+        ConsoleClient client = asked;
+        boolean isBack = false;
+        while (!isBack) {
+            if (System.nanoTime() - startNs > limit().toNanos()) {
+                throw new StartException(
+                        "Node %s is not back after %s s".formatted(node, limit().toSeconds()));
+            }
+            LockSupport.parkNanos(LOOK_AGAIN_NS);
+            try {
+                isBack = isBack(client, before);
+            } catch (StartException noAnswer) {
+                client = again(client);
+            }
+        }
+    }
+
+    /** The node that is asked can be the one that restarts; sessions end with it. */
+    private ConsoleClient again(ConsoleClient client) {
+        try {
+            return connect();
+        } catch (IOException | StartException notYet) {
+            return client;
+        }
+    }
+
+    private boolean isBack(ConsoleClient client, long before) {
+        JsonNode self = self(client);
+        if (self.path("startedMs").asLong() == before
+                || self.path("state").asText().equals("SILENT")) {
+            return false;
+        }
+        for (JsonNode group : client.get("/broker-groups")) {
+            boolean isAlone = group.path("knowledge").asText().equals("ALONE");
+            if (!isAlone && names(group, "members") && !names(group, "inSync")) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean names(JsonNode group, String list) {
+        for (JsonNode each : group.path(list)) {
+            if (each.asText().equals(node)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private JsonNode self(ConsoleClient client) {
+        for (JsonNode each : client.get("/nodes")) {
+            if (each.path("id").asText().equals(node)) {
+                return each;
+            }
+        }
+        throw new StartException("There is no node " + node);
+    }
+}

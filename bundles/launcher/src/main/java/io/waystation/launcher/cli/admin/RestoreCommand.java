@@ -1,0 +1,118 @@
+package io.waystation.launcher.cli.admin;
+
+import io.waystation.launcher.Main;
+import io.waystation.launcher.cli.BackupTable;
+import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.SettingOptions;
+import io.waystation.launcher.cli.Table;
+import io.waystation.launcher.config.Settings;
+import io.waystation.launcher.home.AlreadyRunningException;
+import io.waystation.launcher.home.ExitCode;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.Installation;
+import io.waystation.launcher.home.NodeLock;
+import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.node.Restore;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.store.lmdb.backup.Backup;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+@Command(
+        name = "restore",
+        description = {
+            "Makes a backup the data of a node that does not run; checks the backup before.",
+            "What came after the backup is gone then, and its offsets are given again.",
+            "For a node that is alone: a replica of a cluster is rebuilt from the others."
+        })
+final class RestoreCommand implements Callable<Integer> {
+
+    @Parameters(paramLabel = "DIR", description = "What create was given, or a folder in it.")
+    private Path folder = Path.of("");
+
+    @Option(names = "--dry-run", description = "Only says what it would do.")
+    private boolean isDryRun;
+
+    @Option(names = "--replace", description = "Data that the group has is deleted.")
+    private boolean replace;
+
+    @Option(names = "--json", description = "JSON instead of a table.")
+    private boolean json;
+
+    @Mixin private SettingOptions settings = new SettingOptions();
+
+    @Spec private @Nullable CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException {
+        Installation installation = Installation.find();
+        Main main = spec == null ? null : (Main) spec.root().userObject();
+        Home home = Commands.main(main).home(installation);
+        List<Backup> backups = BackupTable.read(folder);
+        Restore restore = new Restore(home, Settings.load(home.settings(), settings.overrides()));
+        if (isDryRun) {
+            show(backups, restore);
+            return ExitCode.STOPPED;
+        }
+        home.create(installation);
+        try (NodeLock unused =
+                NodeLock.take(home)
+                        .orElseThrow(
+                                () ->
+                                        new AlreadyRunningException(
+                                                "A node runs on "
+                                                        + home.root()
+                                                        + ": stop it before"))) {
+            show(backups, restore);
+            markIfNew(home);
+            for (Backup backup : backups) {
+                restore.carryOut(backup, replace);
+                System.err.println("Restored " + restore.target(backup));
+            }
+        }
+        return ExitCode.STOPPED;
+    }
+
+    /** Says what is restored to where, or throws why it cannot be. */
+    private void show(List<Backup> backups, Restore restore) throws IOException {
+        Table table = BackupTable.empty();
+        for (Backup backup : backups) {
+            restore.check(backup);
+            if (!replace && !isDryRun && restore.replaces(backup)) {
+                throw new StartException(
+                        restore.target(backup)
+                                + " holds data. Nothing was done: --replace deletes it, --dry-run"
+                                + " says what would happen");
+            }
+            BackupTable.add(table, backup, BackupTable.verify(backup), restore.target(backup));
+        }
+        System.out.print(json ? table.json() : table.text());
+        for (Backup backup : backups) {
+            if (restore.replaces(backup)) {
+                System.err.println("To be replaced: " + restore.target(backup));
+            }
+        }
+    }
+
+    /**
+     * Without the marker, a new node would take restored data for that of an unfinalized upgrade.
+     */
+    private static void markIfNew(Home home) throws IOException {
+        if (Files.notExists(home.container()) && Files.notExists(home.groups())) {
+            DurableFiles.replace(home.data().resolve("new-node"), new byte[0]);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.waystation.launcher.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.launcher.cli.CommandGroup;
+import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.launcher.cli.ConsoleCommand;
+
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.util.Map;
+
+@Command(
+        name = "retention",
+        description =
+                "Shows a broker group's retention, releases disk space, resumes age retention.",
+        subcommands = {
+            RetentionCommand.Show.class,
+            RetentionCommand.Release.class,
+            RetentionCommand.Resume.class
+        })
+public final class RetentionCommand extends CommandGroup {
+    private static final String[] COLUMNS = {
+        "group", "diskPercent", "pauseLeftMs", "unreadDeleted"
+    };
+
+    private static String path(String group) {
+        return "/broker-groups/" + ConsoleClient.encoded(group) + "/retention";
+    }
+
+    @Command(
+            name = "show",
+            description = "Shows disk use, a pause of age retention, and deleted unread messages.")
+    static final class Show extends ConsoleCommand {
+        @Parameters(paramLabel = "GROUP", description = "Broker group.")
+        private String group = "";
+
+        @Override
+        public void run(ConsoleClient client) {
+            printOne(client.get(path(group)), COLUMNS);
+        }
+    }
+
+    /** A command that can delete unread messages requires one of these options. */
+    static final class Consent {
+        @Option(names = "--dry-run", description = "Only shows what would be deleted.")
+        boolean isDryRun;
+
+        @Option(names = "--yes", description = "Accepts that unread messages are deleted.")
+        boolean yes;
+    }
+
+    @Command(
+            name = "release",
+            description = {
+                "Releases disk space by deleting the oldest messages, read or not.",
+                "Stops when the disk is below the alarm threshold."
+            })
+    static final class Release extends ConsoleCommand {
+        @Parameters(paramLabel = "GROUP", description = "Broker group.")
+        private String group = "";
+
+        @ArgGroup(multiplicity = "1")
+        private Consent consent = new Consent();
+
+        @Override
+        public void run(ConsoleClient client) {
+            JsonNode preview = client.get(path(group));
+            if (consent.yes) {
+                long position = preview.path("releasePosition").asLong();
+                printOne(
+                        client.post(path(group) + "/release", Map.of("position", position)),
+                        COLUMNS);
+            } else {
+                printOne(preview, "group", "releaseBytes", "releaseUnread", "releaseBacklogs");
+            }
+        }
+    }
+
+    @Command(
+            name = "resume",
+            description = {
+                "Confirms the clock after a jump or long downtime.",
+                "Messages beyond the age limit are then deleted, read or not."
+            })
+    static final class Resume extends ConsoleCommand {
+        @Parameters(paramLabel = "GROUP", description = "Broker group.")
+        private String group = "";
+
+        @ArgGroup(multiplicity = "1")
+        private Consent consent = new Consent();
+
+        @Override
+        public void run(ConsoleClient client) {
+            if (consent.yes) {
+                printOne(client.post(path(group) + "/resume", Map.of()), COLUMNS);
+            } else {
+                printOne(
+                        client.get(path(group)),
+                        "group",
+                        "pauseLeftMs",
+                        "resumeUnread",
+                        "resumeBacklogs");
+            }
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.waystation.launcher.cli.admin;
+
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.SendReceipt;
+import io.waystation.client.Waystation;
+import io.waystation.launcher.cli.ClusterCommand;
+import io.waystation.launcher.cli.Table;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+@Command(
+        name = "send",
+        description = {
+            "Sends a message; without a body one for each line of the input.",
+            "Prints where each is stored. Exit code 0: all are."
+        })
+public final class SendCommand extends ClusterCommand {
+
+    /** Sends whose answer is awaited while more lines are read. */
+    private static final int UNANSWERED_MAX = 1_024;
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Where to.")
+    private String topic = "";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "BODY", description = "Text to send.")
+    private @Nullable String body;
+
+    @Option(names = "--tag", paramLabel = "TAG", description = "Tag by which consumers filter.")
+    private @Nullable String tag;
+
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "Key by which it can be found; may be given more than once.")
+    private List<String> keys = List.of();
+
+    @Option(
+            names = "--property",
+            paramLabel = "NAME=VALUE",
+            description = "Property of yours; may be given more than once.")
+    private Map<String, String> properties = Map.of();
+
+    @Option(
+            names = "--ordering-key",
+            paramLabel = "KEY",
+            description = "Messages with the same one go to the same queue, in order.")
+    private @Nullable String orderingKey;
+
+    @Option(
+            names = "--delay",
+            paramLabel = "SECONDS",
+            description = {
+                "Delivers it so much later (0 or more).",
+                "Until then, 'message recall' takes it back."
+            })
+    private @Nullable Integer delaySeconds;
+
+    @Option(
+            names = "--group",
+            paramLabel = "GROUP",
+            defaultValue = "waystation-send",
+            description = "Producer group (${DEFAULT-VALUE}).")
+    private String group = "";
+
+    @Override
+    public void run(Waystation client) throws IOException {
+        // One try has half the time: what is sent again may be stored twice.
+        ProducerOptions options =
+                ProducerOptions.group(group)
+                        .timeoutMs(timeoutMs())
+                        .attemptTimeoutMs(timeoutMs() / 2);
+        Table table = new Table("queue", "offset", "id", "brokerId", "recallHandle");
+        try (Producer producer = client.producer(options)) {
+            String text = body;
+            if (text != null) {
+                add(table, producer.send(message(argumentBytes(text))));
+            } else {
+                sendLines(producer, table);
+            }
+        }
+        print(table);
+    }
+
+    private void sendLines(Producer producer, Table table) throws IOException {
+        // Latin-1 maps each byte to one character and back, whatever the real encoding is.
+        BufferedReader in =
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1));
+        Queue<CompletableFuture<SendReceipt>> unanswered = new ArrayDeque<>();
+        for (String line = in.readLine(); line != null; line = in.readLine()) {
+            unanswered.add(producer.sendAsync(message(line.getBytes(StandardCharsets.ISO_8859_1))));
+            if (unanswered.size() > UNANSWERED_MAX) {
+                add(table, answer(unanswered.remove()));
+            }
+        }
+        while (!unanswered.isEmpty()) {
+            add(table, answer(unanswered.remove()));
+        }
+    }
+
+    private static SendReceipt answer(CompletableFuture<SendReceipt> send) {
+        try {
+            return send.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /** The JVM has already replaced the bytes of an argument that it could not decode. */
+    private static byte[] argumentBytes(String text) {
+        if (text.indexOf('\uFFFD') >= 0) {
+            throw new IllegalArgumentException(
+                    "BODY is not text in this locale's encoding; pass it on standard input to send"
+                            + " its bytes");
+        }
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private Message message(byte[] bytes) {
+        Message message = Message.of(topic, bytes);
+        for (String key : keys) {
+            message = message.withKey(key);
+        }
+        for (Map.Entry<String, String> property : properties.entrySet()) {
+            message = message.withProperty(property.getKey(), property.getValue());
+        }
+        message = tag == null ? message : message.withTag(tag);
+        message = orderingKey == null ? message : message.withOrderingKey(orderingKey);
+        if (delaySeconds == null) {
+            return message;
+        }
+        if (delaySeconds < 0) {
+            throw new IllegalArgumentException("--delay is negative: " + delaySeconds);
+        }
+        return message.withDeliveryTime(System.currentTimeMillis() + delaySeconds * 1_000L);
+    }
+
+    private static void add(Table table, SendReceipt receipt) {
+        table.row(
+                receipt.queue().brokerName() + "/" + receipt.queue().queueId(),
+                receipt.offset(),
+                receipt.id(),
+                receipt.brokerMessageId(),
+                Objects.requireNonNullElse(receipt.recallHandle(), ""));
+    }
+}

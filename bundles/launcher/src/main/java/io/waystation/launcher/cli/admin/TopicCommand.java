@@ -1,0 +1,229 @@
+package io.waystation.launcher.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+
+import io.waystation.client.Waystation;
+import io.waystation.launcher.cli.ClusterCommand;
+import io.waystation.launcher.cli.CommandGroup;
+import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Table;
+import io.waystation.launcher.home.StartException;
+import io.waystation.wire.body.QueueData;
+import io.waystation.wire.body.TopicConfig;
+import io.waystation.wire.message.Names;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+@Command(
+        name = "topic",
+        description = "Topics: which there are, what is in them; make and delete.",
+        subcommands = {
+            TopicCommand.List.class,
+            TopicCommand.Show.class,
+            TopicCommand.Create.class,
+            TopicCommand.LocalFirst.class,
+            TopicCommand.Spread.class,
+            TopicCommand.Delete.class
+        })
+public final class TopicCommand extends CommandGroup {
+
+    @Command(name = "list", description = "Names of the topics.")
+    static final class List extends ClusterCommand {
+
+        @Option(names = "--all", description = "The system's, retries and dead letters too.")
+        private boolean all;
+
+        @Override
+        public void run(Waystation client) {
+            Table table = new Table("topic");
+            client.admin().topics().stream()
+                    .filter(topic -> all || isUsers(topic))
+                    .sorted()
+                    .forEach(table::row);
+            print(table);
+        }
+
+        private static boolean isUsers(String topic) {
+            return !Names.isSystemTopic(topic)
+                    && !Names.isRetryTopic(topic)
+                    && !Names.isDlqTopic(topic)
+                    && !topic.equals(Names.TRACE_TOPIC)
+                    && !topic.endsWith("_" + Names.REPLY_SUFFIX);
+        }
+    }
+
+    @Command(name = "show", description = "What is in each queue of a topic.")
+    static final class Show extends ClusterCommand {
+
+        @Parameters(paramLabel = "TOPIC")
+        private String topic = "";
+
+        @Override
+        public void run(Waystation client) {
+            Table table = new Table("queue", "first", "next", "messages", "lastStored");
+            client.admin()
+                    .topicStats(topic)
+                    .forEach(
+                            (queue, offsets) ->
+                                    table.row(
+                                            queue.brokerName() + "/" + queue.queueId(),
+                                            offsets.minOffset(),
+                                            offsets.maxOffset(),
+                                            offsets.messageCount(),
+                                            offsets.lastUpdateMs() == 0
+                                                    ? "-"
+                                                    : Instant.ofEpochMilli(offsets.lastUpdateMs())
+                                                            .toString()));
+            print(table);
+        }
+    }
+
+    @Command(name = "create", description = "Makes a topic on every broker group, or changes it.")
+    static final class Create extends ClusterCommand {
+
+        @Parameters(paramLabel = "TOPIC")
+        private String topic = "";
+
+        @Option(
+                names = "--queues",
+                paramLabel = "NUMBER",
+                defaultValue = "8",
+                description = "Queues per broker group (${DEFAULT-VALUE}).")
+        private int queues;
+
+        @Override
+        public void run(Waystation client) {
+            if (queues < 1) {
+                throw new IllegalArgumentException("--queues must be positive: " + queues);
+            }
+            int perm = QueueData.PERM_READ | QueueData.PERM_WRITE;
+            client.admin().putTopic(new TopicConfig(topic, queues, queues, perm, false));
+            print(new Table("topic", "queues").row(topic, queues));
+        }
+    }
+
+    @Command(
+            name = "local-first",
+            description = {
+                "Has clients write and read a topic in their own zone as long as it can be.",
+                "On every broker group that has it, at once."
+            })
+    static final class LocalFirst extends ConsoleCommand {
+
+        @Parameters(paramLabel = "TOPIC")
+        private String topic = "";
+
+        @Option(names = "--off", description = "No longer.")
+        private boolean off;
+
+        @Override
+        public void run(ConsoleClient client) {
+            String path = "/topics/" + ConsoleClient.encoded(topic) + "/local-first";
+            printOne(client.post(path, Map.of("on", !off)), "name", "localFirst");
+        }
+    }
+
+    @Command(
+            name = "spread",
+            description = {
+                "Brings a topic, or all, to the broker groups that lack it: for after a new group.",
+                "The settings of its consumer groups come with it.",
+                "With --groups to these alone. From another it goes when all of it is consumed;",
+                "nothing more is written to it there until then. Exit code 1: there is something",
+                "left, give the command again."
+            })
+    static final class Spread extends ConsoleCommand {
+
+        @ArgGroup(multiplicity = "1")
+        private Which which = new Which();
+
+        private static final class Which {
+            @Parameters(paramLabel = "TOPIC")
+            private @Nullable String topic;
+
+            @Option(names = "--all", required = true, description = "All topics.")
+            private boolean all;
+        }
+
+        @Option(
+                names = "--groups",
+                paramLabel = "GROUP",
+                split = ",",
+                description = "Broker groups, joined by commas; all without it.")
+        private String[] groups = {};
+
+        @Option(names = "--dry-run", description = "Only says what it would do.")
+        private boolean isDryRun;
+
+        @Override
+        public void run(ConsoleClient client) {
+            String query = "?groups=" + ConsoleClient.encoded(String.join(",", groups));
+            String topic = which.topic;
+            if (isDryRun) {
+                show(client.get((topic == null ? "" : path(topic)) + "/spread" + query));
+                return;
+            }
+            Set<String> topics = new LinkedHashSet<>();
+            if (topic == null) {
+                client.get("/spread" + query).forEach(it -> topics.add(it.path("topic").asText()));
+            } else {
+                topics.add(topic);
+            }
+            ArrayNode done = JsonNodeFactory.instance.arrayNode();
+            for (String each : topics) {
+                if (which.all) {
+                    err().println(each);
+                    err().flush();
+                }
+                client.post(path(each) + "/spread", Map.of("groups", String.join(",", groups)))
+                        .forEach(done::add);
+            }
+            show(done);
+        }
+
+        private static String path(String topic) {
+            return "/topics/" + ConsoleClient.encoded(topic);
+        }
+
+        private void show(JsonNode moves) {
+            print(moves, "topic", "group", "kind", "obstacle");
+            for (JsonNode move : moves) {
+                if (!move.path("possible").asBoolean()) {
+                    throw new StartException(
+                            "Topic %s stays in group %s for now"
+                                    .formatted(
+                                            move.path("topic").asText(),
+                                            move.path("group").asText()));
+                }
+            }
+        }
+    }
+
+    @Command(name = "delete", description = "Deletes a topic with its messages.")
+    static final class Delete extends ClusterCommand {
+
+        @Parameters(paramLabel = "TOPIC")
+        private String topic = "";
+
+        @Override
+        public void run(Waystation client) {
+            // One that is not there is told, and not as done.
+            client.admin().topicStats(topic);
+            client.admin().deleteTopic(topic);
+            print(new Table("deleted").row(topic));
+        }
+    }
+}

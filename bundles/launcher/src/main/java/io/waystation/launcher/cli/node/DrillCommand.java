@@ -1,0 +1,163 @@
+package io.waystation.launcher.cli.node;
+
+import io.waystation.drill.Drill;
+import io.waystation.drill.DrillOptions;
+import io.waystation.drill.DrillReport;
+import io.waystation.drill.Fault;
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.launcher.cli.SettingOptions;
+import io.waystation.launcher.home.Installation;
+import io.waystation.launcher.home.StartException;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+@Command(
+        name = "drill",
+        description = {
+            "Starts a cluster on this machine, loads it, does harm to it, and judges from all",
+            "that was sent and read whether anything was lost, doubled or out of order.",
+            "Exit code 0: what the strategy promises was held; 1: it was not."
+        })
+public final class DrillCommand extends LocalClusterCommand.OnCluster {
+
+    @Option(
+            names = "--faults",
+            paramLabel = "FAULT",
+            split = ",",
+            defaultValue = "kill",
+            description = {
+                "What happens, in turn: kill and cut (a master that leads the controller, too),",
+                "kill-master (another leads), kill-slave, stop, pause, stall, mute, deaf,",
+                "cut-controller, flap, restart-all",
+                "(${DEFAULT-VALUE})."
+            })
+    private List<String> faults = List.of();
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "5",
+            description = "How many faults (${DEFAULT-VALUE}).")
+    private int rounds;
+
+    @Option(
+            names = "--minutes",
+            paramLabel = "N",
+            defaultValue = "1440",
+            description = "Begins no fault after so long, and judges (${DEFAULT-VALUE}).")
+    private int minutes;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "S",
+            description = "Chooses moments and groups; printed when it is not given.")
+    private @Nullable Long seed;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            defaultValue = "400",
+            description = "Messages per second (${DEFAULT-VALUE}).")
+    private int rate;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "Nodes (${DEFAULT-VALUE}).")
+    private int nodes;
+
+    @Option(
+            names = "--groups",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Broker groups (${DEFAULT-VALUE}).")
+    private int groups;
+
+    @Option(
+            names = "--strategy",
+            paramLabel = "NAME",
+            defaultValue = "sync",
+            description = "How groups replicate: sync, async or raft (${DEFAULT-VALUE}).")
+    private String strategy = "";
+
+    @Option(
+            names = "--apart",
+            description = {
+                "Each node in a network of its own, as between machines: what is cut is dropped,",
+                "and name servers are cut off, too. Linux; begin the command line with",
+                "'unshare --map-root-user --net'."
+            })
+    private boolean apart;
+
+    @Option(
+            names = "--report",
+            paramLabel = "FILE",
+            description = "Writes the result as JSON there, too.")
+    private @Nullable Path report;
+
+    @Option(
+            names = "--keep",
+            description = "Leaves the nodes running; otherwise they are stopped at last.")
+    private boolean keep;
+
+    @Mixin private SettingOptions settings = new SettingOptions();
+
+    @Override
+    LocalCluster open() {
+        if (keep && (apart || chosen().stream().anyMatch(Fault::isOfNetwork))) {
+            throw new IllegalArgumentException(
+                    "--keep: connections that can be cut end with this command");
+        }
+        Path program = Installation.find().script();
+        return apart
+                ? LocalCluster.createApart(folder(), plan(), program, progress())
+                : LocalCluster.create(folder(), plan(), program, progress());
+    }
+
+    private List<Fault> chosen() {
+        return faults.stream().map(Fault::of).toList();
+    }
+
+    private ClusterPlan plan() {
+        return new ClusterPlan(nodes, groups, strategy, settings.overrides());
+    }
+
+    @Override
+    void run(LocalCluster cluster) {
+        long from = seed == null ? ThreadLocalRandom.current().nextInt(1_000_000) : seed;
+        DrillOptions options =
+                new DrillOptions(plan(), chosen(), rounds, from, rate, Duration.ofMinutes(minutes));
+        progress().accept("seed " + from);
+        try {
+            DrillReport found = new Drill(options, cluster, Map.of(), progress()).run();
+            out().print(found.text());
+            out().flush();
+            if (report != null) {
+                Files.writeString(report, found.json());
+            }
+            if (!found.isGood()) {
+                throw new StartException("The drill has failed; repeat it with --seed " + from);
+            }
+        } catch (IOException e) {
+            throw new StartException("The report cannot be written: " + e, e);
+        } finally {
+            if (!keep) {
+                cluster.stop();
+            }
+        }
+    }
+}

@@ -1,0 +1,365 @@
+package io.waystation.launcher.cli.node;
+
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.NodeStatus;
+import io.waystation.drill.cluster.ReplicaStatus;
+import io.waystation.drill.cluster.SiteLayout;
+import io.waystation.launcher.cli.CommandGroup;
+import io.waystation.launcher.cli.SettingOptions;
+import io.waystation.launcher.cli.Table;
+import io.waystation.launcher.home.ExitCode;
+import io.waystation.launcher.home.Installation;
+import io.waystation.launcher.home.Logging;
+import io.waystation.launcher.node.ReadyLine;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+
+@Command(
+        name = "local-cluster",
+        description = {
+            "A cluster of real node processes on this machine, to try it and to break it.",
+            "Everything lies in one folder: a home for each node (n1, n2, ...), and cluster.json."
+        },
+        subcommands = {
+            LocalClusterCommand.Start.class,
+            LocalClusterCommand.Add.class,
+            LocalClusterCommand.Status.class,
+            LocalClusterCommand.Kill.class,
+            LocalClusterCommand.Pause.class,
+            LocalClusterCommand.Resume.class,
+            LocalClusterCommand.Restart.class,
+            LocalClusterCommand.Stop.class
+        })
+public final class LocalClusterCommand extends CommandGroup {
+
+    /** What the commands share. */
+    abstract static class OnCluster implements Callable<Integer> {
+
+        @Option(
+                names = "--dir",
+                paramLabel = "DIR",
+                required = true,
+                description = "Folder of the cluster.")
+        private Path folder = Path.of("");
+
+        @Spec private @Nullable CommandSpec spec;
+
+        abstract void run(LocalCluster cluster);
+
+        LocalCluster open() {
+            return LocalCluster.open(folder(), Installation.find().script(), progress());
+        }
+
+        @Override
+        public final Integer call() {
+            Logging.mute();
+            try (LocalCluster cluster = open()) {
+                run(cluster);
+            } catch (IllegalArgumentException e) {
+                throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()));
+            }
+            return ExitCode.STOPPED;
+        }
+
+        final Path folder() {
+            return folder.toAbsolutePath().normalize();
+        }
+
+        final PrintWriter out() {
+            return spec().commandLine().getOut();
+        }
+
+        /** Lines that tell how far it is, apart from the result. */
+        final Consumer<String> progress() {
+            return spec().commandLine().getErr()::println;
+        }
+
+        final CommandSpec spec() {
+            CommandSpec set = spec;
+            if (set == null) {
+                throw new IllegalStateException("not called by the command line");
+            }
+            return set;
+        }
+    }
+
+    /** A command that waits for a node or more to be ready. */
+    abstract static class Starting extends OnCluster {
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "SECONDS",
+                defaultValue = "120",
+                description = "How long to wait until it is ready (${DEFAULT-VALUE}).")
+        private int timeoutSeconds;
+
+        final Duration limit() {
+            return Duration.ofSeconds(timeoutSeconds);
+        }
+    }
+
+    /** A command about one node. */
+    abstract static class OnNode extends OnCluster {
+
+        @Parameters(paramLabel = "NODE", description = "Name of the node, such as n1.")
+        private String node = "";
+
+        final String node() {
+            return node;
+        }
+    }
+
+    @Command(
+            name = "start",
+            description = {
+                "Makes a cluster in a folder and starts it, or starts the one that is there.",
+                "Prints a table, then READY with the name servers once every group has a master",
+                "that takes messages. The nodes run on until local-cluster stop."
+            })
+    static final class Start extends Starting {
+
+        @Option(names = "--nodes", paramLabel = "N", description = "1 to 9; 3 if not given.")
+        private @Nullable Integer nodes;
+
+        @Option(
+                names = "--strategy",
+                paramLabel = "NAME",
+                description =
+                        "How groups replicate: sync (if not given), async, raft, or single: not at"
+                                + " all.")
+        private @Nullable String strategy;
+
+        @Option(
+                names = "--groups",
+                paramLabel = "N",
+                description = "Broker groups; as many as nodes if not given.")
+        private @Nullable Integer groups;
+
+        @Option(
+                names = "--sites",
+                paramLabel = "N",
+                description =
+                        "1 (default), or 2 for linked sites a (primary) and b with --nodes each.")
+        private @Nullable Integer sites;
+
+        @Option(
+                names = "--witness",
+                description = "Adds the witness w to two sites, for automatic failover.")
+        private boolean hasWitness;
+
+        @Mixin private SettingOptions settings = new SettingOptions();
+
+        @Override
+        LocalCluster open() {
+            if (!LocalCluster.exists(folder())) {
+                return LocalCluster.create(
+                        folder(), plan(), Installation.find().script(), progress());
+            }
+            if (nodes != null
+                    || sites != null
+                    || hasWitness
+                    || groups != null
+                    || strategy != null
+                    || !settings.overrides().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "There is a cluster in "
+                                + folder()
+                                + ": say nothing but --dir to start it as it was made, or choose"
+                                + " another folder");
+            }
+            return super.open();
+        }
+
+        private ClusterPlan plan() {
+            int count = nodes == null ? 3 : nodes;
+            int groupCount = groups == null ? count : groups;
+            boolean isStandalone = layout() != SiteLayout.ONE && count == 1 && groupCount == 1;
+            String usual = isStandalone ? ClusterPlan.SINGLE : "sync";
+            return new ClusterPlan(
+                    count,
+                    groupCount,
+                    strategy == null ? usual : strategy,
+                    settings.overrides(),
+                    layout());
+        }
+
+        private SiteLayout layout() {
+            int count = sites == null ? 1 : sites;
+            if (count == 2) {
+                return hasWitness ? SiteLayout.TWO_AND_WITNESS : SiteLayout.TWO;
+            }
+            if (count != 1 || hasWitness) {
+                throw new IllegalArgumentException("--sites must be 1 or 2, and 2 with --witness");
+            }
+            return SiteLayout.ONE;
+        }
+
+        @Override
+        void run(LocalCluster cluster) {
+            cluster.start(limit());
+            show(cluster, out());
+            out().println(ReadyLine.WORD + "nameservers=" + cluster.nameServers());
+            out().flush();
+        }
+    }
+
+    @Command(
+            name = "add",
+            description = {
+                "Starts a further node, which joins the others while they go on. It has no replica",
+                "and no vote yet: see 'broker-group add-replica' and 'voter add'. There are as"
+                        + " many",
+                "broker groups as before."
+            })
+    static final class Add extends Starting {
+        @Override
+        void run(LocalCluster cluster) {
+            String node = cluster.add(limit());
+            out().printf(
+                            "%s: has joined, and holds no messages yet. To give it a replica of a"
+                                    + " broker group:%n  waystation broker-group add-replica GROUP"
+                                    + " %s --home %s%n",
+                            node, node, folder().resolve(node));
+        }
+    }
+
+    @Command(name = "status", description = "What each node says of its replicas.")
+    static final class Status extends OnCluster {
+
+        @Option(names = "--json", description = "One JSON object instead of a table.")
+        private boolean json;
+
+        @Override
+        void run(LocalCluster cluster) {
+            if (json) {
+                out().println(cluster.status().json(cluster.controllerLeader()));
+            } else {
+                show(cluster, out());
+            }
+        }
+    }
+
+    @Command(name = "kill", description = "Kills a node (SIGKILL).")
+    static final class Kill extends OnNode {
+        @Override
+        void run(LocalCluster cluster) {
+            cluster.kill(node());
+            out().println(node() + ": killed");
+        }
+    }
+
+    @Command(name = "pause", description = "Freezes a node (SIGSTOP).")
+    static final class Pause extends OnNode {
+        @Override
+        void run(LocalCluster cluster) {
+            cluster.pause(node());
+            out().println(node() + ": paused");
+        }
+    }
+
+    @Command(name = "resume", description = "Lets a frozen node go on (SIGCONT).")
+    static final class Resume extends OnNode {
+        @Override
+        void run(LocalCluster cluster) {
+            cluster.resume(node());
+            out().println(node() + ": goes on");
+        }
+    }
+
+    @Command(
+            name = "restart",
+            description = {
+                "Starts a node, which is stopped before (SIGTERM) if it runs; or all nodes, one",
+                "after the other, so that clients can go on meanwhile."
+            })
+    static final class Restart extends Starting {
+
+        @ArgGroup(multiplicity = "1")
+        private Which which = new Which();
+
+        private static final class Which {
+            @Parameters(paramLabel = "NODE", description = "Name of the node, such as n1.")
+            private @Nullable String node;
+
+            @Option(
+                    names = "--rolling",
+                    required = true,
+                    description = "All nodes, none before every replica is in sync.")
+            private boolean rolling;
+        }
+
+        @Override
+        void run(LocalCluster cluster) {
+            String node = which.node;
+            if (which.rolling || node == null) {
+                cluster.restartRolling(limit());
+            } else {
+                cluster.restart(node, limit());
+            }
+        }
+    }
+
+    @Command(
+            name = "stop",
+            description = {
+                "Stops all nodes (SIGTERM) and waits until they have ended.",
+                "Their data stays: local-cluster start goes on with it."
+            })
+    static final class Stop extends OnCluster {
+        @Override
+        void run(LocalCluster cluster) {
+            cluster.stop();
+        }
+    }
+
+    private static void show(LocalCluster cluster, PrintWriter out) {
+        String leader = cluster.controllerLeader();
+        Table table =
+                new Table(
+                        "node",
+                        "state",
+                        "pid",
+                        "nameserver",
+                        "controller",
+                        "group",
+                        "broker",
+                        "role",
+                        "term",
+                        "inSync",
+                        "committed");
+        for (NodeStatus node : cluster.status().nodes()) {
+            for (ReplicaStatus replica : node.replicas()) {
+                table.row(
+                        node.node(),
+                        node.state(),
+                        node.pid(),
+                        node.nameserver(),
+                        node.node().equals(leader) ? "leads" : "-",
+                        replica.group(),
+                        replica.broker(),
+                        replica.role(),
+                        replica.term(),
+                        String.join("+", replica.inSync()),
+                        replica.committed());
+            }
+        }
+        out.print(table.text());
+        out.flush();
+    }
+}

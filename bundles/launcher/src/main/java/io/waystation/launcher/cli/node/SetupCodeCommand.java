@@ -1,0 +1,50 @@
+package io.waystation.launcher.cli.node;
+
+import io.waystation.launcher.Main;
+import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.home.ExitCode;
+import io.waystation.launcher.home.Installation;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ParentCommand;
+
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+
+@Command(
+        name = "setup-code",
+        description = {
+            "Shows the code that the console asks for at its first start.",
+            "Exit code 1: there is none, because the console has its first user or never ran."
+        })
+public final class SetupCodeCommand implements Callable<Integer> {
+
+    /** Which the console makes, for the node's user alone. */
+    public static final String FILE_NAME = "setup-code";
+
+    @ParentCommand private @Nullable Main main;
+
+    @Override
+    public Integer call() throws Exception {
+        Path file =
+                Commands.main(main)
+                        .home(Installation.find())
+                        .requireAccess()
+                        .data()
+                        .resolve(FILE_NAME);
+        try {
+            System.out.println(Files.readString(file).strip());
+            return ExitCode.STOPPED;
+        } catch (NoSuchFileException e) {
+            System.err.println(
+                    "There is no code in "
+                            + file
+                            + ": the console has its first user, or did not run yet");
+            return ExitCode.FAILED;
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.waystation.launcher.cli.node;
+
+import io.waystation.launcher.Main;
+import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.Json;
+import io.waystation.launcher.home.ExitCode;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.Installation;
+import io.waystation.launcher.home.NodeLock;
+import io.waystation.launcher.home.NodeState;
+import io.waystation.launcher.node.HealthFile;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+@Command(
+        name = "status",
+        description = {
+            "Says whether a node runs on this home, and where its roles are.",
+            "Exit code 0: it runs; 1: it does not."
+        })
+public final class StatusCommand implements Callable<Integer> {
+
+    @ParentCommand private @Nullable Main main;
+
+    @Option(names = "--json", description = "One JSON object instead of a table.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws Exception {
+        Home home = Commands.main(main).home(Installation.find()).requireAccess();
+        boolean running = NodeLock.isTaken(home);
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("running", running);
+        if (running) {
+            Optional<NodeState> state = NodeState.read(home);
+            facts.put(
+                    "state",
+                    state.map(NodeState::phase).map(StatusCommand::word).orElse("starting"));
+            state.ifPresent(known -> describe(known, facts));
+            String problem = HealthFile.read(home);
+            if (!problem.isEmpty()) {
+                facts.replace("state", "ready", "degraded");
+                facts.put("problem", problem);
+            }
+        } else {
+            facts.put("state", "stopped");
+        }
+        facts.put("home", home.root().toString());
+        System.out.println(json ? Json.of(facts) : table(facts));
+        return running ? ExitCode.STOPPED : ExitCode.FAILED;
+    }
+
+    private static void describe(NodeState state, Map<String, Object> facts) {
+        facts.put("node", state.node());
+        facts.put("pid", state.pid());
+        facts.put("version", state.version());
+        facts.put("started", state.started().truncatedTo(ChronoUnit.SECONDS).toString());
+        facts.put("upSeconds", Duration.between(state.started(), Instant.now()).toSeconds());
+        facts.putAll(state.roles());
+    }
+
+    private static String word(NodeState.Phase phase) {
+        return phase.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String table(Map<String, Object> facts) {
+        StringBuilder text = new StringBuilder();
+        facts.forEach(
+                (key, value) -> {
+                    if (!key.equals("running")) {
+                        text.append(text.isEmpty() ? "" : System.lineSeparator())
+                                .append(String.format("%-12s%s", key, value));
+                    }
+                });
+        return text.toString();
+    }
+}

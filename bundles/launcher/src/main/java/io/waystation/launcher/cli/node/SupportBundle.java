@@ -1,0 +1,152 @@
+package io.waystation.launcher.cli.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.launcher.config.Setting;
+import io.waystation.launcher.config.SettingValues;
+import io.waystation.launcher.config.Settings;
+import io.waystation.launcher.config.SettingsCatalogue;
+import io.waystation.launcher.config.SettingsFile;
+import io.waystation.launcher.config.ValueType;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.host.FileErrors;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Collects diagnostics from a fixed list of sources. JVM crash reports are left out because they
+ * contain the environment and memory. Not thread-safe.
+ */
+final class SupportBundle {
+    private static final int FILE_BYTES_MAX = 4 << 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final List<String> FILES =
+            List.of("etc/jvm.options", "log/waystation.log", "log/output.log");
+    private static final List<String> ROUTES =
+            List.of("status", "nodes", "broker-groups", "alarms", "plugins");
+
+    /** The rest of a line after a name such as cluster.secret or keyStorePassword. */
+    private static final Pattern ASSIGNED_SECRET =
+            Pattern.compile(
+                    "(?i)((?:secret|password|token|(?<!\\w)key|[a-z]key)\\w{0,20}"
+                            + " ?=|secret(?:Key)?:).+");
+
+    private interface Source {
+        String read() throws IOException;
+    }
+
+    private final Home home;
+    private final ZipOutputStream zip;
+    private final List<String> secrets = new ArrayList<>();
+    private final List<String> omissions = new ArrayList<>();
+
+    SupportBundle(Home home, ZipOutputStream zip) {
+        this.home = home;
+        this.zip = zip;
+    }
+
+    void write() throws IOException {
+        // First, because it finds the secrets to remove from everything else.
+        add("etc/" + Settings.FILE_NAME, this::settings);
+        add("system.txt", this::system);
+        for (String file : FILES) {
+            add(file, () -> ASSIGNED_SECRET.matcher(tail(file)).replaceAll("$1***"));
+        }
+        try (ConsoleClient client = ConsoleClient.local(home, TIMEOUT)) {
+            for (String route : ROUTES) {
+                add(route + ".json", () -> client.get("/" + route).toPrettyString());
+            }
+            for (Map.Entry<String, JsonNode> part : client.get("/diagnostics").properties()) {
+                add(part.getKey() + ".txt", part.getValue()::asText);
+            }
+        } catch (StartException e) {
+            omissions.add("Live status: " + e.getMessage());
+        }
+        add("omitted.txt", () -> String.join("\n", omissions));
+    }
+
+    /** Comments and invalid lines may hold secrets too, so only valid settings are shown. */
+    private String settings() throws IOException {
+        SettingsFile.Content content = SettingsFile.read(home.settings());
+        omissions.addAll(content.problems());
+        StringBuilder text = new StringBuilder();
+        for (SettingsFile.Entry entry : content.entries()) {
+            try {
+                Setting setting =
+                        SettingsCatalogue.find(entry.key())
+                                .orElseThrow(IllegalArgumentException::new);
+                Object parsed = SettingValues.parse(setting, entry.value());
+                String value =
+                        parsed instanceof String[] list
+                                ? String.join(",", list)
+                                : parsed.toString();
+                if (setting.type() instanceof ValueType.Secret && !value.isEmpty()) {
+                    secrets.add(value);
+                }
+                text.append(entry.key()).append(" = ").append(value).append('\n');
+            } catch (IllegalArgumentException e) {
+                omissions.add(entry.source() + ": invalid setting");
+            }
+        }
+        return text.toString();
+    }
+
+    private String system() throws IOException {
+        FileStore disk = Files.getFileStore(home.data());
+        return String.join(
+                "\n",
+                new VersionCommand().getVersion()[0],
+                "time: " + Instant.now(),
+                "kernel: " + System.getProperty("os.version"),
+                "processors: " + Runtime.getRuntime().availableProcessors(),
+                "disk: %s, %s of %s bytes free"
+                        .formatted(disk.type(), disk.getUsableSpace(), disk.getTotalSpace()));
+    }
+
+    private String tail(String name) throws IOException {
+        Path file = home.root().resolve(name);
+        long skipped = Math.max(0, Files.size(file) - FILE_BYTES_MAX);
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(skipped);
+            String text = new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.UTF_8);
+            if (skipped == 0) {
+                return text;
+            }
+            omissions.add(name + ": the first " + skipped + " bytes");
+            return text.substring(text.indexOf('\n') + 1);
+        }
+    }
+
+    private void add(String name, Source source) throws IOException {
+        String text;
+        try {
+            text = source.read();
+        } catch (IOException e) {
+            omissions.add(FileErrors.describe(e));
+            return;
+        } catch (StartException e) {
+            omissions.add(name + ": " + e.getMessage());
+            return;
+        }
+        for (String secret : secrets) {
+            text = text.replace(secret, "***");
+        }
+        zip.putNextEntry(new ZipEntry(name));
+        zip.write(text.getBytes(StandardCharsets.UTF_8));
+    }
+}

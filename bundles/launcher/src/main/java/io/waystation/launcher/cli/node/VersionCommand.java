@@ -1,0 +1,36 @@
+package io.waystation.launcher.cli.node;
+
+import io.waystation.launcher.home.Build;
+import io.waystation.launcher.home.ExitCode;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
+
+import java.util.concurrent.Callable;
+
+@Command(name = "version", description = "Says which version this is, and of Java.")
+public final class VersionCommand implements Callable<Integer>, IVersionProvider {
+
+    @Override
+    public Integer call() {
+        System.out.println(getVersion()[0]);
+        return ExitCode.STOPPED;
+    }
+
+    @Override
+    public String[] getVersion() {
+        return new String[] {
+            "waystation "
+                    + Build.read().version()
+                    + " (Java "
+                    + Runtime.version()
+                    + ", "
+                    + System.getProperty("java.vm.name")
+                    + ", "
+                    + System.getProperty("os.name")
+                    + " "
+                    + System.getProperty("os.arch")
+                    + ")"
+        };
+    }
+}

@@ -1,0 +1,81 @@
+package io.waystation.launcher.cli.setup;
+
+import io.waystation.launcher.Main;
+import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.config.SettingsFile;
+import io.waystation.launcher.home.ExitCode;
+import io.waystation.launcher.home.Installation;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+@Command(
+        name = "join",
+        description = {
+            "Joins the running node to a cluster, and restarts it.",
+            "Messages that it has stored so far are moved to data/groups/GROUP.left."
+        })
+public final class JoinCommand implements Callable<Integer> {
+    @ParentCommand private @Nullable Main main;
+
+    @Parameters(
+            paramLabel = "INVITATION",
+            description = "From 'waystation node invite'; '-' reads it from standard input.")
+    private String invitation = "";
+
+    @Option(
+            names = "--name",
+            required = true,
+            paramLabel = "NAME",
+            description = "Name of this node, unique in the cluster.")
+    private String name = "";
+
+    @Option(
+            names = "--address",
+            paramLabel = "HOST",
+            description = "Name or address by which others reach this node.")
+    private @Nullable String address;
+
+    @Option(names = "--zone", paramLabel = "ZONE", description = "Zone of this node.")
+    private @Nullable String zone;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "120",
+            description = "How long to wait for each start of the node (${DEFAULT-VALUE}).")
+    private int timeoutSeconds;
+
+    @Override
+    public Integer call() throws IOException {
+        String text =
+                invitation.equals("-")
+                        ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
+                        : invitation;
+        List<SettingsFile.Entry> entries = new ArrayList<>();
+        entries.add(new SettingsFile.Entry(SetupAnswers.INVITATION, text, "INVITATION"));
+        entries.add(new SettingsFile.Entry("node.id", name, "--name"));
+        if (address != null) {
+            entries.add(new SettingsFile.Entry("advertised.address", address, "--address"));
+        }
+        if (zone != null) {
+            entries.add(new SettingsFile.Entry("node.zone", zone, "--zone"));
+        }
+        SetupAnswers answers =
+                SetupAnswers.of(new SettingsFile.Content(entries, List.of()), Map.of());
+        new UnattendedSetup(Commands.main(main).home(Installation.find()), timeoutSeconds)
+                .run(answers);
+        return ExitCode.STOPPED;
+    }
+}

@@ -1,0 +1,130 @@
+package io.waystation.launcher.cli.setup;
+
+import io.waystation.launcher.config.Setting;
+import io.waystation.launcher.config.SettingValues;
+import io.waystation.launcher.config.SettingsCatalogue;
+import io.waystation.launcher.config.SettingsFile;
+import io.waystation.launcher.home.ConfigurationException;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The answers to the setup wizard's questions, from a file and the environment.
+ *
+ * @param values validated and not empty, by key
+ */
+record SetupAnswers(Map<String, String> values) {
+    static final String ADMIN_NAME = "admin.name";
+    static final String ADMIN_PASSWORD = "admin.password";
+    static final String INVITATION = "invitation";
+
+    /** The field of the API's request for each key that describes the node. */
+    private static final Map<String, String> FIELDS =
+            Map.of(
+                    "node.id",
+                    "name",
+                    "node.zone",
+                    "zone",
+                    "advertised.address",
+                    "address",
+                    "broker.strategy",
+                    "strategy",
+                    INVITATION,
+                    INVITATION);
+
+    private static final List<String> KEYS =
+            Stream.concat(FIELDS.keySet().stream(), Stream.of(ADMIN_NAME, ADMIN_PASSWORD))
+                    .sorted()
+                    .toList();
+
+    /**
+     * Combines the sources; written entries override the environment.
+     *
+     * @throws ConfigurationException with every mistake
+     */
+    static SetupAnswers of(SettingsFile.Content written, Map<String, String> environment) {
+        List<String> problems = new ArrayList<>(written.problems());
+        Map<String, SettingsFile.Entry> entries = new TreeMap<>();
+        for (SettingsFile.Entry entry : written.entries()) {
+            if (!KEYS.contains(entry.key())) {
+                problems.add(
+                        entry.source() + ": unknown key; the keys are " + String.join(", ", KEYS));
+            } else if (entries.put(entry.key(), entry) != null) {
+                problems.add(entry.source() + ": " + entry.key() + " is set twice");
+            }
+        }
+        for (String key : KEYS) {
+            String variable = "WAYSTATION_" + key.toUpperCase(Locale.ROOT).replace('.', '_');
+            String value = environment.get(variable);
+            if (value != null) {
+                entries.putIfAbsent(key, new SettingsFile.Entry(key, value, variable));
+            }
+        }
+        Map<String, String> values = new TreeMap<>();
+        entries.forEach((key, entry) -> values.put(key, parse(entry, problems)));
+        checkCombination(values.keySet(), problems);
+        if (!problems.isEmpty()) {
+            throw new ConfigurationException(problems);
+        }
+        return new SetupAnswers(values);
+    }
+
+    private static String parse(SettingsFile.Entry entry, List<String> problems) {
+        String subject = entry.source() + ": " + entry.key();
+        String text =
+                entry.key().equals(ADMIN_PASSWORD)
+                        ? entry.value()
+                        : SettingValues.bare(entry.value());
+        Setting setting = SettingsCatalogue.find(entry.key()).orElse(null);
+        if (text.isEmpty()) {
+            problems.add(subject + " is empty");
+        } else if (setting != null) {
+            try {
+                return SettingValues.parse(setting, text).toString();
+            } catch (IllegalArgumentException e) {
+                problems.add(subject + " must be " + setting.type().range());
+            }
+        }
+        return text;
+    }
+
+    private static void checkCombination(Set<String> keys, List<String> problems) {
+        if (keys.isEmpty() && problems.isEmpty()) {
+            problems.add(
+                    "Nothing to set up: give --file or environment variables; see 'waystation help"
+                            + " setup'");
+        }
+        if (keys.contains(ADMIN_NAME) && !keys.contains(ADMIN_PASSWORD)) {
+            problems.add("admin.name requires admin.password");
+        }
+        if (keys.contains(INVITATION)
+                && (keys.contains(ADMIN_PASSWORD) || keys.contains("broker.strategy"))) {
+            problems.add(
+                    "A joining node gets its accounts and strategy from the cluster: omit"
+                            + " admin.password and broker.strategy");
+        }
+    }
+
+    /** Returns the body of {@code POST /node-setup}. */
+    Map<String, String> nodeRequest() {
+        Map<String, String> request = new TreeMap<>();
+        FIELDS.forEach(
+                (key, field) ->
+                        Optional.ofNullable(values.get(key))
+                                .ifPresent(value -> request.put(field, value)));
+        return request;
+    }
+
+    /** Omits the values, some of which are secrets. */
+    @Override
+    public String toString() {
+        return "SetupAnswers" + values.keySet();
+    }
+}

@@ -1,0 +1,180 @@
+package io.waystation.launcher.cli.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.launcher.cli.node.SetupCodeCommand;
+import io.waystation.launcher.home.ConfigurationException;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.Logging;
+import io.waystation.launcher.home.NodeLock;
+import io.waystation.launcher.home.NodeState;
+import io.waystation.launcher.home.StartException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Performs the setup wizard's steps through the local node's API. Idempotent, so that configuration
+ * management can repeat it.
+ */
+final class UnattendedSetup {
+    private static final String PATH = "/node-setup";
+
+    /** A service manager returns before the node's JVM has locked its home. */
+    private static final Duration LAUNCH_TIMEOUT = Duration.ofSeconds(15);
+
+    private final Home home;
+    private final Duration timeout;
+
+    UnattendedSetup(Home home, int timeoutSeconds) {
+        if (timeoutSeconds < 1) {
+            throw new ConfigurationException(List.of("--timeout must be positive"));
+        }
+        this.home = home.requireAccess();
+        timeout = Duration.ofSeconds(timeoutSeconds);
+    }
+
+    void run(SetupAnswers answers) throws IOException {
+        Logging.mute();
+        String node = awaitReady(null).node();
+        FileTime readySince = Files.getLastModifiedTime(NodeState.file(home));
+        Map<String, String> request = answers.nodeRequest();
+        try (ConsoleClient client = ConsoleClient.local(home, timeout)) {
+            JsonNode changes = preview(client, request);
+            createAdministrator(client, answers.values());
+            if (changes == null || changes.isEmpty()) {
+                System.out.println("The settings of node " + node + " are unchanged.");
+                return;
+            }
+            client.post(PATH, request)
+                    .properties()
+                    .forEach(
+                            change ->
+                                    System.out.println(
+                                            change.getKey() + " = " + change.getValue().asText()));
+            JsonNode unused =
+                    client.post("/nodes/" + ConsoleClient.encoded(node) + "/restart", Map.of());
+        }
+        node = awaitReady(readySince).node();
+        try (ConsoleClient client = ConsoleClient.local(home, timeout)) {
+            String failure = client.get(PATH).path("failure").asText();
+            if (!failure.isEmpty()) {
+                throw new StartException(
+                        "The node has returned to its previous settings: " + failure);
+            }
+            if (request.containsKey(SetupAnswers.INVITATION)) {
+                awaitCluster(client);
+            }
+        }
+        System.out.println("Node " + node + " is set up.");
+    }
+
+    /**
+     * Returns the settings that would change; null for a cluster member that matches the request.
+     */
+    private static @Nullable JsonNode preview(ConsoleClient client, Map<String, String> request) {
+        JsonNode now = client.get(PATH);
+        boolean matches =
+                request.entrySet().stream()
+                        .filter(field -> now.has(field.getKey()))
+                        .allMatch(
+                                field ->
+                                        now.path(field.getKey()).asText().equals(field.getValue()));
+        if (matches && !now.path("standalone").asBoolean()) {
+            if (request.containsKey(SetupAnswers.INVITATION)) {
+                System.out.println(
+                        "The node already belongs to a cluster; the invitation was not used.");
+            }
+            return null;
+        }
+        Map<String, Object> body = new TreeMap<>(request);
+        body.put("preview", true);
+        return client.post(PATH, body);
+    }
+
+    private void createAdministrator(ConsoleClient client, Map<String, String> answers)
+            throws IOException {
+        String password = answers.get(SetupAnswers.ADMIN_PASSWORD);
+        if (password == null) {
+            return;
+        }
+        Path code = home.data().resolve(SetupCodeCommand.FILE_NAME);
+        if (!Files.exists(code)) {
+            System.out.println("Accounts already exist; admin.password was not used.");
+            return;
+        }
+        String name = answers.getOrDefault(SetupAnswers.ADMIN_NAME, "admin");
+        JsonNode unused =
+                client.post(
+                        "/set-up",
+                        Map.of("code", Files.readString(code), "name", name, "password", password));
+        System.out.println("Created the administrator " + name + ".");
+    }
+
+    /** A node without replicas is ready even if it cannot reach the cluster. */
+    private void awaitCluster(ConsoleClient client) {
+        long startNs = System.nanoTime();
+        while (!seesLeader(client)) {
+            if (System.nanoTime() - startNs > timeout.toNanos()) {
+                throw new StartException(
+                        "The node has not reached the cluster and keeps trying; check the addresses"
+                                + " in cluster.nodes and the firewall");
+            }
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+        }
+    }
+
+    private static boolean seesLeader(ConsoleClient client) {
+        try {
+            return client.get("/nodes").findValues("leader").stream().anyMatch(JsonNode::asBoolean);
+        } catch (StartException notYet) {
+            return false;
+        }
+    }
+
+    /**
+     * @param previous time of the state file before a restart, which keeps the process id
+     */
+    private NodeState awaitReady(@Nullable FileTime previous) throws IOException {
+        long startNs = System.nanoTime();
+        while (true) {
+            boolean isRunning = NodeLock.isTaken(home);
+            Optional<NodeState> ready = isRunning ? readyState(previous) : Optional.empty();
+            if (ready.isPresent()) {
+                return ready.get();
+            }
+            if (System.nanoTime() - startNs > (isRunning ? timeout : LAUNCH_TIMEOUT).toNanos()) {
+                throw new StartException(
+                        "The node is not "
+                                + (isRunning ? "ready" : "running")
+                                + "; see "
+                                + home.log().resolve("waystation.log"));
+            }
+            LockSupport.parkNanos(Commands.LOOK_AGAIN_NS);
+        }
+    }
+
+    private Optional<NodeState> readyState(@Nullable FileTime previous) throws IOException {
+        try {
+            return Files.getLastModifiedTime(NodeState.file(home)).equals(previous)
+                    ? Optional.empty()
+                    : NodeState.read(home).filter(state -> state.phase() == NodeState.Phase.READY);
+        } catch (NoSuchFileException restarting) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.waystation.launcher.config;
+
+import io.waystation.launcher.home.ConfigurationException;
+import io.waystation.launcher.home.Role;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The checked settings of one run: defaults, overridden by the file, overridden by {@code -D}.
+ * Immutable.
+ *
+ * @param values each setting of the catalogue with its value
+ * @param sources where the value of a key was written; keys at their default are absent
+ */
+public record Settings(Map<String, Object> values, Map<String, String> sources) {
+
+    public static final String FILE_NAME = "waystation.properties";
+
+    /**
+     * Reads and checks everything, so that all mistakes are told at once.
+     *
+     * @throws ConfigurationException naming each mistake with file and line, or {@code -D}
+     */
+    public static Settings load(Path file, Map<String, String> overrides) throws IOException {
+        SettingsFile.Content content =
+                Files.exists(file)
+                        ? SettingsFile.read(file)
+                        : new SettingsFile.Content(List.of(), List.of());
+        List<String> problems = new ArrayList<>(content.problems());
+        Map<String, SettingsFile.Entry> written = new LinkedHashMap<>();
+        for (SettingsFile.Entry entry : content.entries()) {
+            SettingsFile.Entry first = written.putIfAbsent(entry.key(), entry);
+            if (first != null) {
+                problems.add(
+                        entry.source()
+                                + ": "
+                                + entry.key()
+                                + " is already set in "
+                                + first.source());
+            }
+        }
+        overrides.forEach(
+                (key, value) ->
+                        written.put(
+                                key,
+                                new SettingsFile.Entry(
+                                        key, value.strip(), optionSource(key, value))));
+        Settings settings = check(written, problems);
+        SettingsRules.check(settings, problems);
+        if (!problems.isEmpty()) {
+            throw new ConfigurationException(problems);
+        }
+        return settings;
+    }
+
+    private static Settings check(Map<String, SettingsFile.Entry> written, List<String> problems) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        Map<String, String> sources = new LinkedHashMap<>();
+        SettingsCatalogue.ALL.forEach(
+                setting -> values.put(setting.key(), setting.type().parse(setting.defaultText())));
+        for (SettingsFile.Entry entry : written.values()) {
+            Setting setting = SettingsCatalogue.find(entry.key()).orElse(null);
+            if (setting == null) {
+                problems.add(entry.source() + ": " + unknown(entry.key()));
+                continue;
+            }
+            try {
+                values.put(entry.key(), SettingValues.parse(setting, entry.value()));
+                sources.put(entry.key(), entry.source());
+            } catch (IllegalArgumentException e) {
+                problems.add(
+                        entry.source()
+                                + ": "
+                                + entry.key()
+                                + " must be "
+                                + setting.type().range()
+                                + shown(setting, entry.value()));
+            }
+        }
+        return new Settings(Map.copyOf(values), Map.copyOf(sources));
+    }
+
+    private static String unknown(String key) {
+        Optional<String> nearest = SettingsCatalogue.nearest(key);
+        // Possibly a secret that was wrapped onto a line of its own.
+        if (nearest.isEmpty() && !key.contains(".")) {
+            return "unknown setting";
+        }
+        return "unknown setting '"
+                + key
+                + "'"
+                + nearest.map(meant -> ", did you mean " + meant + "?").orElse("");
+    }
+
+    private static String optionSource(String key, String value) {
+        boolean isSecret =
+                SettingsCatalogue.nearest(key)
+                        .flatMap(SettingsCatalogue::find)
+                        .filter(setting -> setting.type() instanceof ValueType.Secret)
+                        .isPresent();
+        return "-D " + key + (isSecret ? "" : "=" + value);
+    }
+
+    /** A value that mentions a secret may be two lines that were joined by accident. */
+    private static String shown(Setting setting, String value) {
+        return setting.type() instanceof ValueType.Secret || value.contains("secret")
+                ? ""
+                : ", not '" + value + "'";
+    }
+
+    public String text(String key) {
+        return (String) value(key);
+    }
+
+    public int port(String key) {
+        return (Integer) value(key);
+    }
+
+    public Set<Role> roles() {
+        Set<Role> roles = EnumSet.noneOf(Role.class);
+        for (String word : (String[]) value("node.roles")) {
+            Role.of(word).ifPresent(roles::add);
+        }
+        return roles;
+    }
+
+    /** By what name clients reach this node. */
+    public String advertisedAddress() {
+        String advertised = text("advertised.address");
+        return advertised.isEmpty() ? text("bind.address") : advertised;
+    }
+
+    /** Where {@code key} was written, for a message; its default when nowhere. */
+    public String source(String key) {
+        String source = sources.get(key);
+        return source == null ? key + " (default)" : source;
+    }
+
+    public Object value(String key) {
+        Object value = values.get(key);
+        if (value == null) {
+            throw new IllegalArgumentException("not in the catalogue: " + key);
+        }
+        return value;
+    }
+}

@@ -1,0 +1,103 @@
+package io.waystation.launcher.config;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads {@code key = value} lines and remembers where each stands.
+ *
+ * <p>{@link java.util.Properties} is not used because it forgets line numbers and gives backslashes
+ * a meaning.
+ */
+public final class SettingsFile {
+
+    /** A file larger than this is not one of settings. */
+    private static final int BYTES_MAX = 1 << 20;
+
+    private static final Pattern ENTRY = Pattern.compile("([\\w.-]+)\\h*[=:＝：]\\h*(.*)");
+    private static final Pattern COMMENT = Pattern.compile("[#!;]|//");
+    private static final Pattern UNDECODABLE = Pattern.compile("[^#]*[\\uFFFD\\x00]");
+    private static final Pattern PADDING =
+            Pattern.compile("^[\\s\\h\\uFEFF]+|(?<![\\s\\h])[\\s\\h]++$");
+
+    /**
+     * One written value.
+     *
+     * @param source where it was written, as told to the operator: {@code file:line} or {@code -D}
+     */
+    public record Entry(String key, String value, String source) {}
+
+    /** What a file holds: its entries, and the lines that are none. */
+    public record Content(List<Entry> entries, List<String> problems) {}
+
+    private SettingsFile() {}
+
+    public static Content read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return read(in, file.toString());
+        }
+    }
+
+    /** Problems never quote a line, which may contain a secret. */
+    public static Content read(InputStream in, String name) throws IOException {
+        byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+        if (bytes.length > BYTES_MAX) {
+            return new Content(List.of(), List.of(name + ": larger than " + BYTES_MAX + " bytes"));
+        }
+        List<Entry> entries = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        List<String> lines = rawLines(bytes);
+        for (int i = 0; i < lines.size(); i++) {
+            String line = decode(lines.get(i));
+            if (line.isEmpty() || COMMENT.matcher(line).lookingAt()) {
+                continue;
+            }
+            String source = name + ":" + (i + 1);
+            Matcher entry = ENTRY.matcher(line);
+            if (UNDECODABLE.matcher(line).lookingAt()) {
+                problems.add(source + ": not UTF-8 text; save the file as UTF-8");
+            } else if (entry.matches()) {
+                entries.add(new Entry(entry.group(1), entry.group(2), source));
+            } else {
+                problems.add(source + ": not a setting, write key = value");
+            }
+        }
+        return new Content(entries, problems);
+    }
+
+    /**
+     * Splits a file into lines with one character per byte, so that writing them as Latin-1
+     * preserves comments in any encoding. UTF-16 is converted to UTF-8 first.
+     */
+    static List<String> rawLines(byte[] bytes) {
+        String raw = new String(bytes, StandardCharsets.ISO_8859_1);
+        boolean isUtf16 = raw.startsWith("\377\376") || raw.startsWith("\376\377");
+        return (isUtf16 ? encode(new String(bytes, StandardCharsets.UTF_16)) : raw)
+                .lines()
+                .toList();
+    }
+
+    /** Returns text in the form of {@link #rawLines}. */
+    static String encode(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns the key that a raw line sets; empty if it sets none. */
+    public static String keyOf(String rawLine) {
+        Matcher entry = ENTRY.matcher(decode(rawLine));
+        return entry.matches() ? entry.group(1) : "";
+    }
+
+    private static String decode(String rawLine) {
+        String line =
+                new String(rawLine.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+        return PADDING.matcher(line).replaceAll("");
+    }
+}

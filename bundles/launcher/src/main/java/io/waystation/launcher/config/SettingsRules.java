@@ -1,0 +1,125 @@
+package io.waystation.launcher.config;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What must hold between settings. */
+final class SettingsRules {
+
+    private static final String KEYSTORE = "console.tls.keystore";
+    private static final String PASSWORD_FILE = "console.tls.passwordFile";
+
+    private SettingsRules() {}
+
+    static void check(Settings settings, List<String> problems) {
+        checkAddresses(settings, problems);
+        checkPorts(settings, problems);
+        checkConsole(settings, problems);
+        DrSettings.check(settings, problems);
+    }
+
+    private static void checkAddresses(Settings settings, List<String> problems) {
+        String bind = settings.text("bind.address");
+        String advertised = settings.text("advertised.address");
+        if (isWildcard(advertised)) {
+            problems.add(
+                    settings.source("advertised.address")
+                            + ": advertised.address="
+                            + advertised
+                            + " is no address that clients can connect to; write the name or IP"
+                            + " address by which they reach this machine"
+                            + example());
+        } else if (isWildcard(bind) && advertised.isEmpty()) {
+            problems.add(
+                    settings.source("bind.address")
+                            + ": bind.address="
+                            + bind
+                            + " needs advertised.address, because clients cannot connect to "
+                            + bind
+                            + "; write advertised.address=<name or IP address by which clients"
+                            + " reach this machine>"
+                            + example());
+        }
+    }
+
+    private static boolean isWildcard(String address) {
+        return address.equals("0.0.0.0") || (address.contains(":") && address.matches("[0:]+"));
+    }
+
+    private static String example() {
+        return ownAddress()
+                .map(address -> ", for example advertised.address=" + address)
+                .orElse("");
+    }
+
+    private static Optional<String> ownAddress() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .filter(
+                            address ->
+                                    address instanceof Inet4Address && !address.isLoopbackAddress())
+                    .map(InetAddress::getHostAddress)
+                    .findFirst();
+        } catch (SocketException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Two ports that were both written must differ. One that is at its default is left out: what it
+     * is for may not even be installed, and if it is, the port is told when it turns out to be
+     * taken.
+     */
+    private static void checkPorts(Settings settings, List<String> problems) {
+        Map<Integer, String> users = new HashMap<>();
+        for (Setting setting : SettingsCatalogue.ALL) {
+            String key = setting.key();
+            if (setting.type() instanceof ValueType.Port && settings.sources().containsKey(key)) {
+                int port = settings.port(key);
+                String other = port == 0 ? null : users.putIfAbsent(port, key);
+                if (other != null) {
+                    problems.add(
+                            settings.source(key)
+                                    + ": "
+                                    + other
+                                    + " and "
+                                    + key
+                                    + " are both "
+                                    + port
+                                    + "; give each a port of its own");
+                }
+            }
+        }
+    }
+
+    private static void checkConsole(Settings settings, List<String> problems) {
+        boolean hasKeystore = !settings.text(KEYSTORE).isEmpty();
+        if (hasKeystore == settings.text(PASSWORD_FILE).isEmpty()) {
+            String key = hasKeystore ? KEYSTORE : PASSWORD_FILE;
+            problems.add(
+                    settings.source(key)
+                            + ": "
+                            + key
+                            + " needs "
+                            + (hasKeystore ? PASSWORD_FILE : KEYSTORE)
+                            + ", too");
+        }
+        if (isOn(settings, "console.insecure") && (hasKeystore || isOn(settings, "console.tls"))) {
+            problems.add(
+                    settings.source("console.insecure")
+                            + ": console.insecure=true contradicts "
+                            + (hasKeystore ? KEYSTORE : "console.tls=true"));
+        }
+    }
+
+    private static boolean isOn(Settings settings, String key) {
+        return settings.value(key).equals(true);
+    }
+}

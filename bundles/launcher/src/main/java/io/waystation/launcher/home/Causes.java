@@ -1,0 +1,40 @@
+package io.waystation.launcher.home;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** One line from a chain of exceptions: what each adds to the one before. */
+public final class Causes {
+
+    private static final int DEPTH_MAX = 10;
+
+    private Causes() {}
+
+    public static String describe(@Nullable Throwable throwable) {
+        List<String> parts = new ArrayList<>();
+        Throwable cause = throwable;
+        for (int depth = 0; cause != null && depth < DEPTH_MAX; depth++) {
+            String part = part(cause);
+            if (parts.isEmpty() || !parts.getLast().contains(part)) {
+                parts.add(part);
+            }
+            cause = cause.getCause();
+        }
+        return parts.isEmpty() ? "unknown error" : String.join(": ", parts);
+    }
+
+    private static String part(Throwable cause) {
+        String message = cause.getMessage();
+        // Our own exceptions and the framework's are written for people; of others the kind matters
+        // too.
+        boolean plain =
+                cause instanceof StartException
+                        || cause.getClass().getName().startsWith("org.osgi.");
+        String kind = cause.getClass().getSimpleName();
+        return message == null || message.isBlank()
+                ? kind
+                : plain ? message : kind + ": " + message;
+    }
+}

@@ -1,0 +1,105 @@
+package io.waystation.launcher.home;
+
+import io.waystation.launcher.config.Settings;
+import io.waystation.launcher.host.FileErrors;
+
+import java.io.IOException;
+import java.nio.file.AccessMode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Everything of a node that changes: {@code etc}, {@code data}, {@code log}, and plugins of its
+ * own.
+ *
+ * @param root its folder, absolute
+ */
+public record Home(Path root) {
+
+    public Path etc() {
+        return root.resolve("etc");
+    }
+
+    public Path data() {
+        return root.resolve("data");
+    }
+
+    /** The data of each broker group, in a folder of its name. */
+    public Path groups() {
+        return data().resolve("groups");
+    }
+
+    public Path log() {
+        return root.resolve("log");
+    }
+
+    public Path plugins() {
+        return root.resolve("plugins");
+    }
+
+    /** Framework state: made anew at each start, so that no cut-off write can matter. */
+    public Path container() {
+        return data().resolve("container");
+    }
+
+    public Path settings() {
+        return etc().resolve(Settings.FILE_NAME);
+    }
+
+    /** Keys of the node itself, for its user; absent before there are client users. */
+    public Path clientKeys() {
+        return data().resolve("client-keys");
+    }
+
+    /** What a node that was started in the background prints. */
+    public Path output() {
+        return log().resolve("output.log");
+    }
+
+    /** Makes what is absent; a file that is there is never touched. */
+    public void create(Installation installation) {
+        try {
+            for (Path folder : List.of(etc(), log(), plugins())) {
+                Files.createDirectories(folder);
+            }
+            // Messages and secrets are in there: nobody else's business on this machine.
+            Files.createDirectories(
+                    data(),
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
+            for (Path written : List.of(data(), log())) {
+                written.getFileSystem().provider().checkAccess(written, AccessMode.WRITE);
+            }
+            if (Files.isSameFile(root, installation.root())) {
+                return;
+            }
+            try (Stream<Path> defaults = Files.list(installation.etc())) {
+                for (Path source : defaults.filter(Files::isRegularFile).toList()) {
+                    Path target = etc().resolve(source.getFileName());
+                    if (!Files.exists(target)) {
+                        Files.copy(source, target);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new StartException(
+                    "Cannot use the home " + root + ": " + FileErrors.describe(e), e);
+        }
+    }
+
+    /** Returns this home, or fails if the caller may not see whether its node is running. */
+    public Home requireAccess() {
+        for (Path directory : List.of(root, data())) {
+            if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {
+                throw new StartException(
+                        directory
+                                + ": permission denied; run the command with sudo or as the node's"
+                                + " user");
+            }
+        }
+        return this;
+    }
+}

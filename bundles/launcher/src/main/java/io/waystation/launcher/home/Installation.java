@@ -1,0 +1,47 @@
+package io.waystation.launcher.home;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The installed tree, which a running node only reads.
+ *
+ * @param root its folder, absolute
+ */
+public record Installation(Path root) {
+
+    /** Set by {@code bin/waystation}. */
+    static final String PROPERTY = "waystation.install";
+
+    public static Installation find() {
+        String root = System.getProperty(PROPERTY);
+        if (root == null) {
+            throw new StartException(
+                    "The system property "
+                            + PROPERTY
+                            + " is not set: start the node with bin/waystation, which sets it");
+        }
+        Installation installation = new Installation(Path.of(root).toAbsolutePath().normalize());
+        if (!Files.isDirectory(installation.bundles())) {
+            throw new StartException(
+                    installation.bundles() + " is missing: the installation is not complete");
+        }
+        return installation;
+    }
+
+    Path etc() {
+        return root.resolve("etc");
+    }
+
+    public Path bundles() {
+        return root.resolve("bundles");
+    }
+
+    public Path plugins() {
+        return root.resolve("plugins");
+    }
+
+    public Path script() {
+        return root.resolve("bin").resolve("waystation");
+    }
+}

@@ -1,0 +1,58 @@
+package io.waystation.launcher.home;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.core.joran.spi.JoranException;
+import ch.qos.logback.core.util.StatusPrinter2;
+
+import io.waystation.launcher.text.LogEscaping;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Sets the log up from {@code etc/logback.xml} of the home. */
+public final class Logging {
+
+    /** Where the log goes; used by {@code etc/logback.xml}. */
+    static final String FOLDER_PROPERTY = "waystation.log";
+
+    private Logging() {}
+
+    public static void configure(Home home) {
+        Path file = home.etc().resolve("logback.xml");
+        if (!Files.exists(file)) {
+            throw new ConfigurationException(
+                    List.of(file + " is missing; the installed etc/ has one to copy"));
+        }
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        LogEscaping.install();
+        // Not a property of the context, which forgets it when it takes a change of the file.
+        System.setProperty(FOLDER_PROPERTY, home.log().toString());
+        JoranConfigurator configurator = new JoranConfigurator();
+        configurator.setContext(context);
+        try {
+            configurator.doConfigure(file.toFile());
+        } catch (JoranException e) {
+            throw new ConfigurationException(List.of(file + ": " + Causes.describe(e)));
+        }
+        new StatusPrinter2().printInCaseOfErrorsOrWarnings(context);
+    }
+
+    /** For commands that speak to nodes: what their client logs it also throws. */
+    public static void mute() {
+        ((LoggerContext) LoggerFactory.getILoggerFactory())
+                .getLogger(Logger.ROOT_LOGGER_NAME)
+                .setLevel(Level.OFF);
+    }
+
+    /** Writes out what is still held back; nothing can be logged afterwards. */
+    public static void close() {
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
+    }
+}

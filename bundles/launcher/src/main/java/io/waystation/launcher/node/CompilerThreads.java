@@ -1,0 +1,57 @@
+package io.waystation.launcher.node;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Lets the JVM's compilers yield to the threads that serve (their nice value, Linux). They work for
+ * twenty seconds after each start; on a small machine votes and answers would wait for them, here
+ * and in other nodes on it: see docs/benchmarks.md.
+ */
+final class CompilerThreads {
+    private static final Logger LOG = LoggerFactory.getLogger(CompilerThreads.class);
+    private static final Path THREADS = Path.of("/proc/self/task");
+
+    /** As the system has it: fifteen characters, behind {@code C1} or {@code C2}. */
+    private static final String NAME = " CompilerThre";
+
+    private static final int PRIO_PROCESS = 0;
+    private static final int NICE = 10;
+
+    private CompilerThreads() {}
+
+    /** Compilers that the JVM starts later are started by these, and are as nice. */
+    static void yieldToOthers() {
+        try (Stream<Path> threads = Files.list(THREADS)) {
+            List<Path> compilers = threads.filter(CompilerThreads::isCompiler).toList();
+            MethodHandle setPriority =
+                    CLibrary.function(
+                            "setpriority",
+                            FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
+            for (Path thread : compilers) {
+                int id = Integer.parseInt(thread.getFileName().toString());
+                int unused = (int) setPriority.invokeExact(PRIO_PROCESS, id, NICE);
+            }
+        } catch (Throwable e) {
+            LOG.debug("The JVM's compilers do not yield to other threads", e);
+        }
+    }
+
+    private static boolean isCompiler(Path thread) {
+        try {
+            return Files.readString(thread.resolve("comm")).strip().endsWith(NAME);
+        } catch (IOException endedByNow) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.waystation.launcher.node;
+
+import io.waystation.launcher.cli.BackupTable;
+import io.waystation.launcher.config.Settings;
+import io.waystation.launcher.config.SettingsFile;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.StartException;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.store.lmdb.backup.Backup;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A restore that was asked for while the node ran: it takes a closed store, so it is carried out by
+ * the next start, again if that is cut short. {@code data/restore} says by {@code folder = …} where
+ * the backup is. Afterwards it is {@code data/restore.done}, with {@code failure = …} when the data
+ * is still as it was.
+ */
+final class PendingRestore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PendingRestore.class);
+    private static final String FOLDER = "folder";
+
+    private PendingRestore() {}
+
+    static void carryOut(Home home, Settings settings) throws IOException {
+        Path order = home.data().resolve("restore");
+        if (!Files.exists(order)) {
+            return;
+        }
+        List<String> outcome = new ArrayList<>(Files.readAllLines(order));
+        try {
+            for (SettingsFile.Entry entry : SettingsFile.read(order).entries()) {
+                if (entry.key().equals(FOLDER)) {
+                    restore(new Restore(home, settings), Path.of(entry.value()));
+                }
+            }
+        } catch (StartException e) {
+            LOG.error("Not restored, all is as it was: {}", e.getMessage());
+            String why = String.valueOf(e.getMessage());
+            outcome.add("failure = " + String.join(" ", why.lines().toList()));
+        }
+        DurableFiles.replace(order, String.join("\n", outcome) + "\n");
+        DurableFiles.move(order, order.resolveSibling("restore.done"));
+    }
+
+    private static void restore(Restore restore, Path folder) {
+        List<Backup> backups = BackupTable.read(folder);
+        backups.forEach(restore::check);
+        for (Backup backup : backups) {
+            LOG.info("Restores {} from {}", restore.target(backup), backup.folder());
+            restore.carryOut(backup, true);
+        }
+    }
+}

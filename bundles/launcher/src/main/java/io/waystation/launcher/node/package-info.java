@@ -1,0 +1,5 @@
+/** Starts and stops a node. */
+@NullMarked
+package io.waystation.launcher.node;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,102 @@
+package io.waystation.launcher.osgi;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.log.Logger;
+import org.osgi.service.log.LoggerConsumer;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import org.slf4j.spi.LoggingEventBuilder;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.Locale;
+
+/**
+ * An OSGi logger over an slf4j one. A proxy, because that interface is one method name for each
+ * level with five signatures each: what a call means follows from its name and its arguments.
+ */
+final class BridgedLogger implements InvocationHandler {
+
+    private final org.slf4j.Logger target;
+
+    private BridgedLogger(org.slf4j.Logger target) {
+        this.target = target;
+    }
+
+    static <L extends Logger> L of(String name, Class<L> type) {
+        return type.cast(
+                Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        new Class<?>[] {type},
+                        new BridgedLogger(LoggerFactory.getLogger(name))));
+    }
+
+    @Override
+    public @Nullable Object invoke(
+            Object proxy, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
+        String name = method.getName();
+        if (method.getDeclaringClass() == Object.class) {
+            return ofObject(proxy, name, arguments);
+        }
+        if (name.equals("getName")) {
+            return target.getName();
+        }
+        if (name.startsWith("is")) {
+            return target.isEnabledForLevel(
+                    level(name.substring(2, name.length() - "Enabled".length())));
+        }
+        Level level = level(name);
+        if (arguments == null || !target.isEnabledForLevel(level)) {
+            return null;
+        }
+        if (arguments[0] instanceof LoggerConsumer<?> consumer) {
+            accept(consumer, (Logger) proxy);
+        } else {
+            log(target.atLevel(level), arguments);
+        }
+        return null;
+    }
+
+    private static void log(LoggingEventBuilder first, @Nullable Object[] arguments) {
+        Object[] values =
+                arguments.length == 2 && arguments[1] instanceof Object[] array
+                        ? array
+                        : Arrays.copyOfRange(arguments, 1, arguments.length);
+        LoggingEventBuilder event = first;
+        for (Object value : values) {
+            // By the OSGi log service's rule these are not parameters of the text.
+            if (value instanceof Throwable throwable) {
+                event = event.setCause(throwable);
+            } else if (!(value instanceof ServiceReference)) {
+                event = event.addArgument(value);
+            }
+        }
+        event.log(String.valueOf(arguments[0]));
+    }
+
+    private static <E extends Exception> void accept(LoggerConsumer<E> consumer, Logger logger)
+            throws InvocationTargetException {
+        try {
+            consumer.accept(logger);
+        } catch (Exception e) {
+            throw new InvocationTargetException(e);
+        }
+    }
+
+    private @Nullable Object ofObject(
+            Object proxy, String name, @Nullable Object @Nullable [] arguments) {
+        return switch (name) {
+            case "equals" -> arguments != null && proxy == arguments[0];
+            case "hashCode" -> System.identityHashCode(proxy);
+            default -> "logger " + target.getName();
+        };
+    }
+
+    private static Level level(String name) {
+        return name.equals("audit") ? Level.INFO : Level.valueOf(name.toUpperCase(Locale.ROOT));
+    }
+}

@@ -1,0 +1,69 @@
+package io.waystation.launcher.osgi;
+
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.launch.Framework;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Names what hangs in a framework: the bundles in a state of transition and where the threads that
+ * move them stand.
+ */
+final class BundleStates {
+
+    private static final int FRAMES_MAX = 12;
+    private static final String FELIX = "org.apache.felix.framework.";
+
+    private BundleStates() {}
+
+    static String describe(Framework framework, int state) {
+        BundleContext context = framework.getBundleContext();
+        List<String> names =
+                context == null
+                        ? List.of()
+                        : Arrays.stream(context.getBundles())
+                                .filter(
+                                        bundle ->
+                                                bundle.getBundleId() != 0
+                                                        && bundle.getState() == state)
+                                .map(Bundle::getSymbolicName)
+                                .toList();
+        String bundles =
+                names.isEmpty() ? "no bundle in transition" : "bundle " + String.join(", ", names);
+        return bundles + stacks();
+    }
+
+    private static String stacks() {
+        return Thread.getAllStackTraces().entrySet().stream()
+                .filter(entry -> movesBundles(entry.getValue()))
+                .map(BundleStates::stack)
+                .collect(Collectors.joining());
+    }
+
+    /**
+     * A thread that is inside an activator or a component has the framework or SCR further down its
+     * stack.
+     */
+    private static boolean movesBundles(StackTraceElement[] stack) {
+        return Arrays.stream(stack)
+                .anyMatch(
+                        frame ->
+                                frame.getClassName().startsWith(FELIX)
+                                        && (frame.getMethodName().equals("stopBundle")
+                                                || frame.getMethodName().equals("startBundle")));
+    }
+
+    private static String stack(Map.Entry<Thread, StackTraceElement[]> entry) {
+        return System.lineSeparator()
+                + "  thread "
+                + entry.getKey().getName()
+                + Arrays.stream(entry.getValue())
+                        .limit(FRAMES_MAX)
+                        .map(frame -> System.lineSeparator() + "    at " + frame)
+                        .collect(Collectors.joining());
+    }
+}

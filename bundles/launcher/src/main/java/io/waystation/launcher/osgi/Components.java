@@ -1,0 +1,116 @@
+package io.waystation.launcher.osgi;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
+import org.osgi.service.component.runtime.dto.ReferenceDTO;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+
+/** What Declarative Services knows about components that do not run. */
+public final class Components {
+
+    private static final String CAUSED_BY = "Caused by: ";
+
+    private final BundleContext context;
+    private final LongPredicate ours;
+
+    /**
+     * @param ours whether a bundle, by id, belongs to the installation
+     */
+    public Components(BundleContext context, LongPredicate ours) {
+        this.context = context;
+        this.ours = ours;
+    }
+
+    /** Components of the installation whose constructor threw, each with why. */
+    List<String> failures() {
+        List<String> failures = new ArrayList<>();
+        visit(
+                (description, configuration) -> {
+                    if (configuration.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
+                        failures.add(
+                                "Component "
+                                        + description.name
+                                        + " does not start: "
+                                        + reason(configuration.failure));
+                    }
+                });
+        return failures;
+    }
+
+    /** Components of the installation that wait for something, each with for what. */
+    List<String> waiting() {
+        List<String> waiting = new ArrayList<>();
+        visit(
+                (description, configuration) -> {
+                    if (configuration.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE) {
+                        String references =
+                                Arrays.stream(configuration.unsatisfiedReferences)
+                                        .map(reference -> nameOf(description, reference.name))
+                                        .collect(Collectors.joining(", "));
+                        waiting.add(description.name + " for " + references);
+                    } else if (configuration.state
+                            == ComponentConfigurationDTO.UNSATISFIED_CONFIGURATION) {
+                        waiting.add(
+                                description.name
+                                        + " for its configuration "
+                                        + String.join(", ", description.configurationPid));
+                    }
+                });
+        return waiting;
+    }
+
+    private interface Visitor {
+        void visit(ComponentDescriptionDTO description, ComponentConfigurationDTO configuration);
+    }
+
+    private void visit(Visitor visitor) {
+        ServiceReference<ServiceComponentRuntime> reference =
+                context.getServiceReference(ServiceComponentRuntime.class);
+        if (reference == null) {
+            return;
+        }
+        ServiceComponentRuntime runtime = context.getService(reference);
+        for (ComponentDescriptionDTO description : runtime.getComponentDescriptionDTOs()) {
+            if (ours.test(description.bundle.id)) {
+                for (ComponentConfigurationDTO configuration :
+                        runtime.getComponentConfigurationDTOs(description)) {
+                    visitor.visit(description, configuration);
+                }
+            }
+        }
+        context.ungetService(reference);
+    }
+
+    private static String nameOf(ComponentDescriptionDTO description, String reference) {
+        for (ReferenceDTO dto : description.references) {
+            if (dto.name.equals(reference)) {
+                return dto.interfaceName + (dto.target == null ? "" : " " + dto.target);
+            }
+        }
+        return reference;
+    }
+
+    /**
+     * SCR gives a printed stack trace: the last cause is the one that the component's author wrote
+     * for people.
+     */
+    static String reason(String stackTrace) {
+        String last =
+                stackTrace
+                        .lines()
+                        .filter(line -> line.startsWith(CAUSED_BY))
+                        .reduce((first, second) -> second)
+                        .map(line -> line.substring(CAUSED_BY.length()))
+                        .orElseGet(() -> stackTrace.lines().findFirst().orElse("unknown error"));
+        int colon = last.indexOf(": ");
+        return colon < 0 ? last : last.substring(colon + 2) + " (" + last.substring(0, colon) + ")";
+    }
+}

@@ -1,0 +1,81 @@
+package io.waystation.launcher.osgi;
+
+import io.waystation.launcher.home.Build;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.Installation;
+
+import org.osgi.framework.BundleActivator;
+import org.osgi.framework.Constants;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** How the framework, the configuration service and the plugin watcher are set up. */
+final class FrameworkProperties {
+
+    /**
+     * A new jar is taken when two looks at the folder find it unchanged, so within two of these.
+     */
+    private static final int PLUGIN_POLL_MS = 1_000;
+
+    private FrameworkProperties() {}
+
+    static Map<String, Object> of(Installation installation, Home home, Build build) {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        properties.put(Constants.FRAMEWORK_STORAGE, home.container().toString());
+        properties.put(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, systemPackages(build));
+        // LMDB's binding and Hazelcast (jdk.net) reach these without importing them.
+        properties.put(Constants.FRAMEWORK_BOOTDELEGATION, "sun.misc,sun.nio.ch,jdk.net");
+        properties.put(
+                Constants.FRAMEWORK_BEGINNING_STARTLEVEL, Integer.toString(StartLevels.CONTAINER));
+        properties.put("felix.log.logger", new FrameworkLog());
+        properties.put("felix.log.level", "2");
+        properties.put("felix.systembundle.activators", List.<BundleActivator>of(new LogBridge()));
+        // Our stop is ordered by the node: Felix must not add a shutdown hook of its own.
+        properties.put("felix.shutdown.hook", "false");
+        properties.put("felix.cm.pm", "memory");
+        pluginWatch(properties, installation, home);
+        return properties;
+    }
+
+    private static void pluginWatch(
+            Map<String, Object> properties, Installation installation, Home home) {
+        Set<Path> folders = new LinkedHashSet<>(List.of(installation.plugins(), home.plugins()));
+        properties.put(
+                "felix.fileinstall.dir",
+                folders.stream().map(Path::toString).collect(Collectors.joining(",")));
+        properties.put("felix.fileinstall.filter", ".*\\.jar");
+        properties.put("felix.fileinstall.poll", Integer.toString(PLUGIN_POLL_MS));
+        properties.put("felix.fileinstall.noInitialDelay", "true");
+        properties.put("felix.fileinstall.start.level", Integer.toString(StartLevels.PLUGINS));
+        properties.put("felix.fileinstall.subdir.mode", "skip");
+        properties.put("felix.fileinstall.enableConfigSave", "false");
+        properties.put("felix.fileinstall.log.level", "3");
+        properties.put("felix.fileinstall.tmpdir", home.container().resolve("plugins").toString());
+    }
+
+    /** What bundles get from the class path: one copy, whoever asks. */
+    private static String systemPackages(Build build) {
+        String slf4j = ";version=\"" + build.slf4jVersion() + "\"";
+        return String.join(
+                ",",
+                "org.slf4j" + slf4j,
+                "org.slf4j.event" + slf4j,
+                "org.slf4j.helpers" + slf4j,
+                "org.slf4j.spi" + slf4j,
+                "org.osgi.service.cm;version=\"1.6.1\"",
+                "org.osgi.service.cm.annotations;version=\"1.6.1\"",
+                "org.osgi.service.log;version=\"1.5.0\"",
+                "org.osgi.service.component;version=\"1.5.1\"",
+                "org.osgi.service.component.propertytypes;version=\"1.5.0\"",
+                "org.osgi.service.component.runtime;version=\"1.5.0\"",
+                "org.osgi.service.component.runtime.dto;version=\"1.5.0\"",
+                "org.osgi.util.function;version=\"1.2.0\"",
+                "org.osgi.util.promise;version=\"1.3.0\"");
+    }
+}

@@ -1,0 +1,117 @@
+package io.waystation.launcher.osgi;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleActivator;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceFactory;
+import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.log.LogService;
+import org.osgi.service.log.Logger;
+import org.osgi.service.log.LoggerFactory;
+import org.slf4j.event.Level;
+
+import java.util.Map;
+
+/**
+ * The OSGi log service, for SCR, the configuration service and the plugin watcher: what they say
+ * goes to our log, under the name of the bundle that says it. Bundles of ours use slf4j.
+ */
+final class LogBridge implements BundleActivator, ServiceFactory<LogService> {
+
+    @Override
+    public void start(BundleContext context) {
+        String[] types = {LogService.class.getName(), LoggerFactory.class.getName()};
+        context.registerService(types, this, FrameworkUtil.asDictionary(Map.of()));
+    }
+
+    @Override
+    public void stop(BundleContext context) {
+        // The framework takes the service back.
+    }
+
+    @Override
+    public LogService getService(Bundle bundle, ServiceRegistration<LogService> registration) {
+        return new BundleLog(bundle);
+    }
+
+    @Override
+    public void ungetService(
+            Bundle bundle, ServiceRegistration<LogService> registration, LogService service) {
+        // Holds nothing.
+    }
+
+    /** The log service as one bundle sees it. */
+    private record BundleLog(Bundle owner) implements LogService {
+
+        @Override
+        @Deprecated
+        public void log(int level, String message) {
+            log(level, message, null);
+        }
+
+        @Override
+        @Deprecated
+        public void log(int level, String message, @Nullable Throwable exception) {
+            Level slf4j =
+                    switch (level) {
+                        case LOG_ERROR -> Level.ERROR;
+                        case LOG_WARNING -> Level.WARN;
+                        case LOG_INFO -> Level.INFO;
+                        default -> Level.DEBUG;
+                    };
+            org.slf4j.LoggerFactory.getLogger(nameOf(owner))
+                    .atLevel(slf4j)
+                    .setCause(exception)
+                    .log(message);
+        }
+
+        @Override
+        @Deprecated
+        public void log(ServiceReference<?> reference, int level, String message) {
+            log(level, reference + ": " + message, null);
+        }
+
+        @Override
+        @Deprecated
+        public void log(
+                ServiceReference<?> reference,
+                int level,
+                String message,
+                @Nullable Throwable exception) {
+            log(level, reference + ": " + message, exception);
+        }
+
+        @Override
+        public Logger getLogger(String name) {
+            return getLogger(owner, name, Logger.class);
+        }
+
+        @Override
+        public Logger getLogger(Class<?> type) {
+            return getLogger(type.getName());
+        }
+
+        @Override
+        public <L extends Logger> L getLogger(String name, Class<L> type) {
+            return getLogger(owner, name, type);
+        }
+
+        @Override
+        public <L extends Logger> L getLogger(Class<?> type, Class<L> loggerType) {
+            return getLogger(owner, type.getName(), loggerType);
+        }
+
+        @Override
+        public <L extends Logger> L getLogger(Bundle bundle, String name, Class<L> type) {
+            return BridgedLogger.of(nameOf(bundle), type);
+        }
+
+        private static String nameOf(Bundle bundle) {
+            String name = bundle.getSymbolicName();
+            return name == null ? bundle.getLocation() : name;
+        }
+    }
+}

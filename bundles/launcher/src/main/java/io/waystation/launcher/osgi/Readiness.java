@@ -1,0 +1,162 @@
+package io.waystation.launcher.osgi;
+
+import io.waystation.launcher.config.SettingValues;
+import io.waystation.launcher.home.Role;
+import io.waystation.launcher.home.StartException;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceListener;
+import org.osgi.framework.ServiceReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Waits until each expected role has registered a service with {@code waystation.role}, and tells
+ * what keeps it.
+ *
+ * <p>One thread waits; the framework's threads call the listener.
+ */
+public final class Readiness {
+
+    static final String ROLE = "waystation.role";
+    static final String ENDPOINT = "waystation.endpoint";
+    static final String NOTE = "waystation.note";
+    public static final String NOTE_WORD = "NOTE ";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
+    private static final String FILTER = "(" + ROLE + "=*)";
+    private static final Duration LOOK_FOR_FAILURE = Duration.ofMillis(200);
+    private static final Duration SAY_WHAT_IS_MISSING = Duration.ofSeconds(10);
+
+    private final BundleContext context;
+    private final Components components;
+    private final Set<Role> expected;
+    private final String strategy;
+    private final Object changed = new Object();
+
+    public Readiness(
+            BundleContext context, Components components, Set<Role> expected, String strategy) {
+        this.strategy = strategy;
+        this.context = context;
+        this.components = components;
+        this.expected = expected.isEmpty() ? EnumSet.noneOf(Role.class) : EnumSet.copyOf(expected);
+    }
+
+    /**
+     * Waits without limit: a role that has to recover takes as long as that takes, and the log says
+     * so every ten seconds.
+     *
+     * @return the endpoints, in the order of the READY line
+     * @throws StartException when a component of the installation has failed
+     */
+    public Map<Role, String> await() throws InterruptedException {
+        ServiceListener listener = event -> signal();
+        try {
+            context.addServiceListener(listener, FILTER);
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+        try {
+            return awaitRoles();
+        } finally {
+            context.removeServiceListener(listener);
+        }
+    }
+
+    private Map<Role, String> awaitRoles() throws InterruptedException {
+        long sayAtNs = System.nanoTime() + SAY_WHAT_IS_MISSING.toNanos();
+        while (true) {
+            Map<Role, String> endpoints = endpoints();
+            List<String> failures = components.failures();
+            if (!failures.isEmpty()) {
+                throw new StartException(String.join(System.lineSeparator(), failures));
+            }
+            if (endpoints.keySet().containsAll(expected)) {
+                return endpoints;
+            }
+            if (System.nanoTime() - sayAtNs >= 0) {
+                sayAtNs += SAY_WHAT_IS_MISSING.toNanos();
+                sayWhatIsMissing(endpoints.keySet());
+            }
+            synchronized (changed) {
+                changed.wait(LOOK_FOR_FAILURE.toMillis());
+            }
+        }
+    }
+
+    private void sayWhatIsMissing(Set<Role> ready) {
+        String roles =
+                expected.stream()
+                        .filter(role -> !ready.contains(role))
+                        .map(Role::word)
+                        .collect(Collectors.joining(", "));
+        List<String> waiting = components.waiting();
+        LOG.warn(
+                "Not ready yet: {}{}",
+                roles,
+                waiting.isEmpty() ? "" : "; components that wait: " + String.join("; ", waiting));
+        if (expected.contains(Role.BROKER)
+                && !ready.contains(Role.BROKER)
+                && !SettingValues.SHIPPED_STRATEGIES.contains(strategy)) {
+            LOG.warn(
+                    "broker.strategy '{}' is not shipped with Waystation: the broker waits until a"
+                            + " plugin in plugins/ provides it",
+                    strategy);
+        }
+    }
+
+    private void signal() {
+        synchronized (changed) {
+            changed.notifyAll();
+        }
+    }
+
+    private Map<Role, String> endpoints() {
+        Map<Role, Set<String>> found = new EnumMap<>(Role.class);
+        for (ServiceReference<?> reference : references()) {
+            if (reference.getProperty(ROLE) instanceof String word
+                    && reference.getProperty(ENDPOINT) instanceof String endpoint) {
+                Role.of(word)
+                        .ifPresent(
+                                role ->
+                                        found.computeIfAbsent(role, any -> new TreeSet<>())
+                                                .add(endpoint));
+            }
+        }
+        Map<Role, String> endpoints = new EnumMap<>(Role.class);
+        found.forEach((role, texts) -> endpoints.put(role, String.join(",", texts)));
+        return endpoints;
+    }
+
+    /** What the roles have to say to whoever starts the node, each in one line. */
+    public List<String> notes() {
+        return references().stream()
+                .filter(reference -> reference.getProperty(NOTE) instanceof String)
+                .map(
+                        reference ->
+                                NOTE_WORD
+                                        + reference.getProperty(ROLE)
+                                        + ": "
+                                        + reference.getProperty(NOTE))
+                .toList();
+    }
+
+    private List<ServiceReference<?>> references() {
+        try {
+            ServiceReference<?>[] references = context.getAllServiceReferences(null, FILTER);
+            return references == null ? List.of() : List.of(references);
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.waystation.launcher.osgi;
+
+import io.waystation.launcher.home.Causes;
+import io.waystation.launcher.home.StartException;
+
+import org.osgi.framework.FrameworkEvent;
+import org.osgi.framework.FrameworkListener;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+
+/**
+ * Collects what goes wrong while bundles of the installation start. From {@link #close} on nothing
+ * is collected: later errors, those of plugins among them, are only logged.
+ */
+final class StartErrors implements FrameworkListener {
+
+    private final List<FrameworkEvent> events = new CopyOnWriteArrayList<>();
+    private volatile boolean closed;
+
+    @Override
+    public void frameworkEvent(FrameworkEvent event) {
+        if (!closed && event.getType() == FrameworkEvent.ERROR) {
+            events.add(event);
+        }
+    }
+
+    void throwIfAny() {
+        if (!events.isEmpty()) {
+            throw new StartException(
+                    events.stream()
+                            .map(StartErrors::describe)
+                            .collect(Collectors.joining(System.lineSeparator())),
+                    events.getFirst().getThrowable());
+        }
+    }
+
+    void close() {
+        closed = true;
+    }
+
+    private static String describe(FrameworkEvent event) {
+        return "Bundle "
+                + event.getBundle().getSymbolicName()
+                + " does not start: "
+                + Causes.describe(event.getThrowable());
+    }
+}

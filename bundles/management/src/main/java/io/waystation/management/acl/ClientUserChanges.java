@@ -1,0 +1,101 @@
+package io.waystation.management.acl;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.acl.StoredClientUsers.Secret;
+import io.waystation.management.state.SecretFile;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * What is to be written into what the consoles share, by what stands there, so that client users
+ * change. Stateless.
+ */
+final class ClientUserChanges {
+
+    private static final Pattern SECRET_KEY = Pattern.compile("[!-~]{8,100}");
+
+    private ClientUserChanges() {}
+
+    /**
+     * @throws ManagementException INVALID when there can be nobody like this, CONFLICT when there
+     *     is one of that name
+     */
+    static Map<String, String> add(Map<String, String> seen, ClientUser wanted, String secretKey) {
+        wanted.check();
+        if (!SECRET_KEY.matcher(secretKey).matches()) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "A secret key has 8 to 100 letters, digits and signs, and no blanks");
+        }
+        if (StoredClientUsers.find(seen, wanted.accessKey()).isPresent()) {
+            throw new ManagementException(
+                    Reason.CONFLICT, "There is a client user " + wanted.accessKey() + " already");
+        }
+        return withNode(seen, StoredClientUsers.put(new Secret(wanted, secretKey)));
+    }
+
+    /** The nodes have keys of their own before anybody could need them. */
+    private static Map<String, String> withNode(
+            Map<String, String> seen, Map<String, String> changes) {
+        if (StoredClientUsers.find(seen, StoredClientUsers.NODE).isPresent()) {
+            return changes;
+        }
+        Map<String, String> all = new HashMap<>(changes);
+        ClientUser node = new ClientUser(StoredClientUsers.NODE, true, Map.of(), Map.of());
+        all.putAll(StoredClientUsers.put(new Secret(node, SecretFile.random())));
+        return all;
+    }
+
+    /**
+     * @param shown what the operator saw
+     * @throws ManagementException INVALID, NOT_FOUND, or CONFLICT when he is no longer that
+     */
+    static Map<String, String> change(
+            Map<String, String> seen, ClientUser shown, ClientUser wanted) {
+        wanted.check();
+        Secret now = existing(seen, wanted.accessKey());
+        if (!now.user().equals(shown)) {
+            throw new ManagementException(
+                    Reason.CONFLICT,
+                    "Somebody changed it meanwhile; now it is " + now.user().describe());
+        }
+        return StoredClientUsers.put(new Secret(wanted, now.secretKey()));
+    }
+
+    /**
+     * @throws ManagementException NOT_FOUND, or INVALID when nobody could do anything any more
+     */
+    static Map<String, String> remove(Map<String, String> seen, String accessKey) {
+        Secret gone = existing(seen, accessKey);
+        if (StoredClientUsers.isOn(seen) && StoredClientUsers.shown(seen).size() == 1) {
+            throw new ManagementException(
+                    Reason.INVALID, "The last client user stays while access control is on");
+        }
+        return StoredClientUsers.remove(gone.user().accessKey());
+    }
+
+    private static Secret existing(Map<String, String> seen, String accessKey) {
+        return StoredClientUsers.find(seen, accessKey)
+                .filter(found -> !accessKey.equals(StoredClientUsers.NODE))
+                .orElseThrow(
+                        () ->
+                                new ManagementException(
+                                        Reason.NOT_FOUND, "There is no client user " + accessKey));
+    }
+
+    /**
+     * Switches access control.
+     *
+     * @throws ManagementException INVALID when nobody could do anything any more
+     */
+    static Map<String, String> control(Map<String, String> seen, boolean isOn) {
+        if (isOn && StoredClientUsers.shown(seen).isEmpty()) {
+            throw new ManagementException(
+                    Reason.INVALID, "There are no client users: nobody could send or receive");
+        }
+        return StoredClientUsers.control(isOn);
+    }
+}

@@ -1,0 +1,87 @@
+package io.waystation.management.alert;
+
+import io.waystation.spi.alarm.ReplicaAlarm;
+
+/**
+ * Something about the cluster that an operator should look at.
+ *
+ * @param value what is too much or too little of it, in percent, bytes, messages, hours or days; 0
+ *     where there is no number
+ * @param sinceMs since when this node has seen it, ms since 1970
+ * @param subject distinguishes the alarms of one kind that a replica raises; otherwise empty
+ * @param detail the replica's own description, in English; empty unless a replica raised the alarm,
+ *     in which case {@code of} is {@code group@node}
+ */
+public record Alarm(Kind kind, String of, long value, long sinceMs, String subject, String detail) {
+    /** Creates an alarm that the console has detected itself. */
+    public Alarm(Kind kind, String of, long value, long sinceMs) {
+        this(kind, of, value, sinceMs, "", "");
+    }
+
+    /** Converts an alarm that a replica ({@code group@node}) has raised. */
+    static Alarm raisedBy(String replica, ReplicaAlarm alarm, long nowMs) {
+        for (Kind kind : Kind.values()) {
+            if (kind.name().equals(alarm.kind())) {
+                return new Alarm(
+                        kind, replica, alarm.value(), nowMs, alarm.subject(), alarm.message());
+            }
+        }
+        String subject = (alarm.kind() + " " + alarm.subject()).strip();
+        return new Alarm(Kind.REPLICA, replica, alarm.value(), nowMs, subject, alarm.message());
+    }
+
+    Alarm since(long timeMs) {
+        return new Alarm(kind, of, value, timeMs, subject, detail);
+    }
+
+    /** What it is. */
+    public enum Kind {
+        /** The cluster cannot be asked. */
+        NO_NAME_SERVER,
+        /** No voter of the controller leads: no master can be replaced. */
+        NO_CONTROLLER,
+        /** A broker group takes no messages. */
+        NO_MASTER,
+        /** No replica on a node answers. */
+        NODE_SILENT,
+        /** A replica is not in sync, or far behind. */
+        REPLICA_BEHIND,
+        /** The committed log on the node that the subject names differs from the group's. */
+        REPLICA_DIVERGED,
+        /** A replica has raised an alarm whose kind is not listed here; the subject names it. */
+        REPLICA,
+        /** A replica's disk has reached its reserve; a master refuses sends. */
+        DISK_FULL,
+        /** Unread messages were deleted within the last hour. */
+        UNREAD_DELETED,
+        /** Unread messages or another feature hold space that the master's disk needs. */
+        DISK_PRESSURE,
+        /** Unread messages are close to the age or size limit. */
+        UNREAD_EXPIRING,
+        /** Age retention is paused after a clock jump or long downtime. */
+        RETENTION_PAUSED,
+        /** A node's disk is almost full. */
+        DISK,
+        /** A consumer group has much left to consume. */
+        BACKLOG,
+        /** The last backup of a broker group failed. */
+        BACKUP_FAILED,
+        /** The last good backup of a broker group is too old, or there is none. */
+        BACKUP_OLD,
+        /** The certificate of a node's console ends within a week, or has ended. */
+        CERTIFICATE_URGENT,
+        /** It ends within a month. */
+        CERTIFICATE_ENDS
+    }
+
+    /** The same one, however much it is by now. */
+    public record Cause(Kind kind, String of, String subject) {
+        public Cause(Kind kind, String of) {
+            this(kind, of, "");
+        }
+    }
+
+    Cause cause() {
+        return new Cause(kind, of, subject);
+    }
+}

@@ -1,0 +1,96 @@
+package io.waystation.management.alert;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.service.Operator;
+import io.waystation.management.state.KeyValueCache;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/** What is set for all consoles of the cluster, for one operator. Any thread. */
+public final class ClusterSettings {
+
+    private final Operator operator;
+    private final KeyValueCache shared;
+
+    public ClusterSettings(Operator operator, KeyValueCache shared) {
+        this.operator = operator;
+        this.shared = shared;
+    }
+
+    /** What holds now, set or not; {@link Setting#HIDDEN} for a secret. */
+    public Map<Setting, String> read() {
+        return operator.read(
+                Action.SEE_SETTINGS,
+                () -> {
+                    KeyValues now = shared.now();
+                    Map<Setting, String> all = new EnumMap<>(Setting.class);
+                    for (Setting setting : Setting.values()) {
+                        all.put(setting, setting.shown(setting.in(now)));
+                    }
+                    return all;
+                });
+    }
+
+    /**
+     * Changes some of them, for all nodes.
+     *
+     * @param seen what they were when the operator looked
+     * @param wanted what they shall be; an empty text: as before they were ever set
+     * @throws ManagementException INVALID when one cannot be that, CONFLICT when somebody else has
+     *     changed one of them since
+     */
+    public void change(Map<Setting, String> seen, Map<Setting, String> wanted) {
+        Map<Setting, String> changes = new EnumMap<>(Setting.class);
+        wanted.forEach(
+                (setting, text) -> {
+                    if (!text.equals(seen.get(setting))) {
+                        changes.put(setting, text);
+                    }
+                });
+        operator.change(
+                Action.CHANGE_SETTINGS,
+                new Change(
+                        changes.keySet().toString(),
+                        recorded(changes, (setting, text) -> setting.in(shared.now())),
+                        recorded(changes, (setting, text) -> text)),
+                () -> {
+                    changes.forEach(Setting::check);
+                    shared.change(now -> put(now, seen, changes));
+                });
+    }
+
+    private static String recorded(
+            Map<Setting, String> changes, BiFunction<Setting, String, String> text) {
+        return changes.entrySet().stream()
+                .map(
+                        change ->
+                                change.getKey()
+                                        .recorded(text.apply(change.getKey(), change.getValue())))
+                .collect(Collectors.joining(" "));
+    }
+
+    private static Map<String, String> put(
+            KeyValues now, Map<Setting, String> seen, Map<Setting, String> changes) {
+        return changes.entrySet().stream()
+                .collect(
+                        Collectors.toMap(
+                                change -> change.getKey().key(),
+                                change -> {
+                                    Setting setting = change.getKey();
+                                    String text = setting.shown(setting.in(now));
+                                    if (!text.equals(seen.getOrDefault(setting, text))) {
+                                        throw new ManagementException(
+                                                Reason.CONFLICT,
+                                                setting + " is " + text + " by now: look again");
+                                    }
+                                    return change.getValue();
+                                }));
+    }
+}

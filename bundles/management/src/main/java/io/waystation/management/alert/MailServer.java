@@ -1,0 +1,158 @@
+package io.waystation.management.alert;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.notification.RelayTrust;
+
+import jakarta.mail.Message;
+import jakarta.mail.MessagingException;
+import jakarta.mail.Session;
+import jakarta.mail.Transport;
+import jakarta.mail.internet.AddressException;
+import jakarta.mail.internet.InternetAddress;
+import jakarta.mail.internet.MimeMessage;
+
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Mails what it is told. It encrypts where the server offers that, and sends a password in no other
+ * way. Any thread; waits for the server.
+ *
+ * @param uri of smtp or smtps
+ * @param user empty: the server does not ask
+ * @param trust see {@link RelayTrust#of}; empty: the Java runtime's certificate authorities
+ */
+record MailServer(URI uri, String user, String password, String from, String to, String trust)
+        implements AlarmReceiver {
+
+    static final List<String> SCHEMES = List.of("smtp", "smtps");
+
+    private static final String WAIT_MS_MAX = Long.toString(TimeUnit.SECONDS.toMillis(10));
+
+    /** Nobody, while there is no server or no recipient. */
+    static Optional<AlarmReceiver> in(KeyValues settings) {
+        String server = Setting.MAIL_SERVER.in(settings);
+        String to = Setting.MAIL_TO.in(settings);
+        if (server.isEmpty() || to.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new MailServer(
+                        ServerAddress.of(server, SCHEMES),
+                        Setting.MAIL_USER.in(settings),
+                        Setting.MAIL_PASSWORD.in(settings),
+                        Setting.MAIL_FROM.in(settings),
+                        to,
+                        Setting.MAIL_TRUST.in(settings)));
+    }
+
+    /**
+     * @param addresses between commas
+     * @throws ManagementException INVALID when there is none, or one that cannot be
+     */
+    static InternetAddress[] people(String addresses) {
+        try {
+            InternetAddress[] people = InternetAddress.parse(addresses);
+            if (people.length > 0) {
+                return people;
+            }
+            throw new AddressException("nobody");
+        } catch (AddressException e) {
+            throw new ManagementException(
+                    Reason.INVALID, addresses + " is no mail address: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void tell(Map<String, ?> facts) {
+        // The library looks for its parts by the thread's class loader.
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        thread.setContextClassLoader(MailServer.class.getClassLoader());
+        try {
+            Session session = Session.getInstance(options());
+            try (Transport transport = session.getTransport()) {
+                transport.connect(
+                        uri.getHost(),
+                        uri.getPort(),
+                        user.isEmpty() ? null : user,
+                        user.isEmpty() ? null : password);
+                Message message = message(session, facts);
+                transport.sendMessage(message, message.getAllRecipients());
+            }
+        } catch (MessagingException | IllegalArgumentException e) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "Failed to send mail through " + uri.getHost() + ": " + describe(e),
+                    e);
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
+
+    private static String describe(Exception error) {
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                return "the certificate is not trusted; check the setting MAIL_TRUST ("
+                        + cause.getMessage()
+                        + ")";
+            }
+        }
+        return String.valueOf(error.getMessage());
+    }
+
+    private Properties options() {
+        String prefix = "mail." + uri.getScheme();
+        Properties options = new Properties();
+        options.put("mail.transport.protocol", uri.getScheme());
+        options.put(prefix + ".auth", Boolean.toString(!user.isEmpty()));
+        options.put(prefix + ".starttls.enable", "true");
+        options.put(prefix + ".starttls.required", Boolean.toString(!user.isEmpty()));
+        options.put(prefix + ".ssl.checkserveridentity", "true");
+        for (String wait : List.of("connectiontimeout", "timeout", "writetimeout")) {
+            options.put(prefix + "." + wait, WAIT_MS_MAX);
+        }
+        if (!trust.isEmpty()) {
+            RelayTrust relay = RelayTrust.of(trust);
+            options.put(prefix + ".ssl.socketFactory", relay.sockets());
+            options.put(
+                    prefix + ".ssl.checkserveridentity", Boolean.toString(relay.checksHostName()));
+            // Neither plain text nor the default authorities may replace the configured trust.
+            options.put(prefix + ".starttls.required", "true");
+            options.put(prefix + ".socketFactory.fallback", "false");
+        }
+        return options;
+    }
+
+    private Message message(Session session, Map<String, ?> facts) throws MessagingException {
+        InternetAddress[] people = people(to);
+        MimeMessage message = new MimeMessage(session);
+        message.setFrom(from.isEmpty() ? people[0] : people(from)[0]);
+        message.setRecipients(Message.RecipientType.TO, people);
+        message.setSubject(String.valueOf(facts.get("text")), StandardCharsets.UTF_8.name());
+        message.setText(
+                facts.entrySet().stream()
+                        .map(fact -> fact.getKey() + ": " + fact.getValue())
+                        .collect(Collectors.joining("\n", "", "\n")),
+                StandardCharsets.UTF_8.name());
+        message.setSentDate(Date.from(Instant.now()));
+        return message;
+    }
+
+    /** Without the password. */
+    @Override
+    public String toString() {
+        return uri.getScheme() + "://" + uri.getHost();
+    }
+}

@@ -1,0 +1,129 @@
+package io.waystation.management.alert;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.notification.WebHookFormat;
+
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * Posts alarms to a chat service or another web server. Thread-safe; blocks until the response.
+ *
+ * @param uri http or https; its path and query may be secret
+ * @param secret signs requests where the format supports it; empty for none
+ */
+record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmReceiver {
+
+    static final List<String> SCHEMES = List.of("https", "http");
+
+    private static final int TIMEOUT_SECONDS = 10;
+    private static final int STATUSES_OF_A_KIND = 100;
+    private static final int SUCCESS = 2;
+    private static final int RESPONSE_BYTES_MAX = 4_096;
+    private static final int QUOTED_CHARS_MAX = 300;
+
+    /** Nobody, while there is no address. */
+    static Optional<AlarmReceiver> in(KeyValues settings) {
+        String address = Setting.WEB_HOOK.in(settings);
+        if (address.isEmpty()) {
+            return Optional.empty();
+        }
+        URI uri = ServerAddress.of(address, SCHEMES);
+        String name = Setting.WEB_HOOK_FORMAT.in(settings);
+        WebHookFormat format =
+                name.isEmpty() ? WebHookFormat.ofHost(uri.getHost()) : WebHookFormat.named(name);
+        return Optional.of(new WebHook(uri, format, Setting.WEB_HOOK_SECRET.in(settings)));
+    }
+
+    private String host() {
+        return uri.getHost();
+    }
+
+    /**
+     * Posts the alarm.
+     *
+     * @throws ManagementException FAILED if the status or the body of the response reports an error
+     */
+    @Override
+    public void tell(Map<String, ?> facts) {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        int status = post(format.request(uri, secret, facts, Instant.now()), body);
+        if (status / STATUSES_OF_A_KIND != SUCCESS) {
+            throw new ManagementException(
+                    Reason.FAILED, host() + " responded with status " + status);
+        }
+        String response = body.toString(StandardCharsets.UTF_8);
+        if (!format.isDelivered(response)) {
+            String quoted = response.substring(0, Math.min(response.length(), QUOTED_CHARS_MAX));
+            throw new ManagementException(
+                    Reason.FAILED,
+                    host() + " rejected the notification (format " + format + "): " + quoted);
+        }
+    }
+
+    /** Returns the status, and keeps the beginning of the response's body. */
+    private int post(WebHookFormat.Request message, ByteArrayOutputStream body) {
+        HttpRequest request =
+                HttpRequest.newBuilder(message.uri())
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(json(message.body())))
+                        .build();
+        Consumer<byte[]> keep =
+                bytes ->
+                        body.write(
+                                bytes, 0, Math.min(bytes.length, RESPONSE_BYTES_MAX - body.size()));
+        // Alarms are rare, so no client and no threads are kept between them.
+        HttpClient client = HttpClient.newHttpClient();
+        try {
+            // A timeout on the request would not cover a body that never ends.
+            return client.sendAsync(
+                            request,
+                            HttpResponse.BodyHandlers.ofByteArrayConsumer(
+                                    part -> part.ifPresent(keep)))
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .statusCode();
+        } catch (ExecutionException | TimeoutException e) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    host() + " did not respond: " + Objects.requireNonNullElse(e.getCause(), e),
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ManagementException(Reason.FAILED, "Interrupted", e);
+        } finally {
+            client.shutdownNow();
+        }
+    }
+
+    private static byte[] json(Map<String, ?> facts) {
+        try {
+            return new ObjectMapper().writeValueAsBytes(facts);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    /** Omits the secrets. */
+    @Override
+    public String toString() {
+        return format + " at " + host();
+    }
+}

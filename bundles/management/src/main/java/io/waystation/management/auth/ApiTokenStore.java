@@ -1,0 +1,109 @@
+package io.waystation.management.auth;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Role;
+import io.waystation.management.plugin.PluginFile;
+import io.waystation.management.state.KeyValueCache;
+
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The cluster's API tokens. The key is the SHA-256 of the secret, which is not stored; the value is
+ * name, role, creator and time, separated by spaces. Thread-safe.
+ */
+public record ApiTokenStore(KeyValueCache store) {
+    private static final int TOKENS_MAX = 50;
+    private static final int SECRET_BYTES = 32;
+    private static final String KEY = "token.";
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,49}");
+
+    List<ApiToken> list() {
+        return tokens(store.now().values()).values().stream()
+                .sorted(Comparator.comparing(ApiToken::name))
+                .toList();
+    }
+
+    public Optional<ApiToken> find(String secret) {
+        return Optional.ofNullable(store.now().values().get(key(secret)))
+                .map(ApiTokenStore::decode);
+    }
+
+    /** Returns the secret. */
+    String create(ApiToken token) {
+        if (!NAME.matcher(token.name()).matches()) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "A token's name has 1 to 50 letters, digits, '.', '_' and '-', and begins with"
+                            + " a letter or digit");
+        }
+        byte[] random = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(random);
+        String secret = ApiToken.PREFIX + HexFormat.of().formatHex(random);
+        store.change(
+                seen -> {
+                    if (keyOfName(seen.values(), token.name()).isPresent()) {
+                        throw new ManagementException(
+                                Reason.CONFLICT, "The token " + token.name() + " already exists");
+                    }
+                    if (tokens(seen.values()).size() >= TOKENS_MAX) {
+                        throw new ManagementException(
+                                Reason.INVALID,
+                                "There are already " + TOKENS_MAX + " tokens; revoke one first");
+                    }
+                    return Map.of(key(secret), encode(token));
+                });
+        return secret;
+    }
+
+    void revoke(String name) {
+        store.change(
+                seen -> {
+                    Optional<String> key = keyOfName(seen.values(), name);
+                    if (key.isEmpty()) {
+                        throw new ManagementException(
+                                Reason.NOT_FOUND, "There is no token " + name);
+                    }
+                    return Map.of(key.get(), "");
+                });
+    }
+
+    private static Optional<String> keyOfName(Map<String, String> values, String name) {
+        return tokens(values).entrySet().stream()
+                .filter(entry -> entry.getValue().name().equals(name))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    private static Map<String, ApiToken> tokens(Map<String, String> values) {
+        return values.entrySet().stream()
+                .filter(entry -> entry.getKey().startsWith(KEY))
+                .collect(Collectors.toMap(Map.Entry::getKey, entry -> decode(entry.getValue())));
+    }
+
+    private static String key(String secret) {
+        return KEY + PluginFile.sha256(secret.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String encode(ApiToken token) {
+        return String.join(
+                " ",
+                token.name(),
+                token.role().name(),
+                token.createdBy(),
+                Long.toString(token.createdMs()));
+    }
+
+    private static ApiToken decode(String value) {
+        String[] parts = value.split(" ", -1);
+        return new ApiToken(parts[0], Role.valueOf(parts[1]), parts[2], Long.parseLong(parts[3]));
+    }
+}

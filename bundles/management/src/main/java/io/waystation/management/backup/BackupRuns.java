@@ -1,0 +1,252 @@
+package io.waystation.management.backup;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ActionGuard;
+import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.auth.Session;
+import io.waystation.management.backup.BackupRun.Kind;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.management.state.LocalBroker;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.store.BackupArchive;
+import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupSummary;
+import io.waystation.spi.store.GroupBackups;
+import io.waystation.spi.store.StoredBackup;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Makes and checks backups, one after the other on a thread of its own. Any thread. */
+public final class BackupRuns implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupRuns.class);
+    private static final int RUNS_MAX = 100;
+    private static final long CLOSE_S_MAX = 10;
+    private static final String ENDED = "_ENDED";
+
+    private final LocalBroker broker;
+    private final ActionGuard gate;
+    private final KeyValueCache shared;
+    private final InstantSource clock;
+    private final Map<Long, BackupRun> runs = new LinkedHashMap<>();
+    private final ExecutorService thread =
+            Executors.newSingleThreadExecutor(
+                    task -> Thread.ofPlatform().daemon().name("backups").unstarted(task));
+    private long lastId;
+    private volatile boolean isClosed;
+
+    /** What takes its time. */
+    private interface Work {
+        Result carryOut(BackupProgress progress);
+    }
+
+    private record Result(BackupSummary backup, long messages) {}
+
+    public BackupRuns(
+            LocalBroker broker, ActionGuard gate, KeyValueCache shared, InstantSource clock) {
+        this.broker = broker;
+        this.gate = gate;
+        this.shared = shared;
+        this.clock = clock;
+    }
+
+    synchronized List<BackupRun> list() {
+        return List.copyOf(runs.values());
+    }
+
+    /**
+     * The broker's.
+     *
+     * @throws ManagementException FAILED when none runs on this node
+     */
+    GroupBackups service() {
+        return broker.service(GroupBackups.class);
+    }
+
+    /** Of this machine, as {@link #service}. */
+    BackupArchive archive() {
+        return broker.service(BackupArchive.class);
+    }
+
+    /**
+     * Makes a folder for each group and begins.
+     *
+     * @throws ManagementException INVALID when the folder holds something, FAILED when it cannot be
+     *     made, CONFLICT while others are under way
+     */
+    synchronized List<BackupRun> begin(List<GroupName> groups, Path folder, Session session) {
+        refuseSecond();
+        GroupBackups service = service();
+        makeFolders(groups, folder);
+        return groups.stream()
+                .map(
+                        group -> {
+                            Path own = folder.resolve(group.value());
+                            return begin(
+                                    Kind.BACKUP,
+                                    group,
+                                    own,
+                                    session,
+                                    progress ->
+                                            new Result(service.backup(group, own, progress), 0));
+                        })
+                .toList();
+    }
+
+    /**
+     * Begins to read backups.
+     *
+     * @throws ManagementException CONFLICT while others are under way
+     */
+    synchronized List<BackupRun> check(List<StoredBackup> backups, Session session) {
+        refuseSecond();
+        BackupArchive archive = archive();
+        return backups.stream()
+                .map(
+                        backup ->
+                                begin(
+                                        Kind.CHECK,
+                                        backup.origin().group(),
+                                        backup.folder(),
+                                        session,
+                                        progress ->
+                                                new Result(
+                                                        backup.summary(),
+                                                        archive.verify(backup.folder(), progress))))
+                .toList();
+    }
+
+    /**
+     * Notes a restore, which the last start of the node has carried out.
+     *
+     * @param failure empty: it has worked
+     */
+    public synchronized void restored(RestoreOrder order, String failure) {
+        long nowMs = clock.millis();
+        BackupRun begun =
+                BackupRun.waiting(++lastId, Kind.RESTORE, order.group(), order.folder(), nowMs);
+        end(
+                failure.isEmpty()
+                        ? begun.ended(new BackupSummary(order.position(), 0, 0), 0, nowMs)
+                        : begun.failed(failure, nowMs),
+                order.who(),
+                order.from());
+    }
+
+    private void refuseSecond() {
+        if (runs.values().stream().anyMatch(run -> !run.isOver())) {
+            throw new ManagementException(Reason.CONFLICT, "Another backup is under way: wait");
+        }
+    }
+
+    private static void makeFolders(List<GroupName> groups, Path folder) {
+        try {
+            Files.createDirectories(folder);
+            try (Stream<Path> there = Files.list(folder)) {
+                if (there.findAny().isPresent()) {
+                    throw new ManagementException(
+                            Reason.INVALID,
+                            folder + " is not empty: a backup takes a folder of its own");
+                }
+            }
+            for (GroupName group : groups) {
+                Files.createDirectory(folder.resolve(group.value()));
+            }
+        } catch (IOException e) {
+            throw new ManagementException(
+                    Reason.FAILED, "The folder " + folder + " cannot be made: " + e, e);
+        }
+    }
+
+    private BackupRun begin(Kind kind, GroupName group, Path folder, Session session, Work work) {
+        BackupRun run =
+                BackupRun.waiting(++lastId, kind, group.value(), folder.toString(), clock.millis());
+        put(run);
+        thread.execute(() -> end(carryOut(run, work), session.who(), session.from()));
+        return run;
+    }
+
+    private synchronized void put(BackupRun run) {
+        runs.put(run.id(), run);
+        if (runs.size() > RUNS_MAX) {
+            runs.remove(runs.keySet().iterator().next());
+        }
+    }
+
+    private BackupRun carryOut(BackupRun begun, Work work) {
+        BackupRun[] run = {begun};
+        try {
+            Result result =
+                    work.carryOut(
+                            (bytes, total) -> {
+                                if (isClosed) {
+                                    throw new WaystationException(Category.ERROR, "the node stops");
+                                }
+                                run[0] = run[0].copied(bytes, total, clock.millis());
+                                put(run[0]);
+                            });
+            return run[0].ended(result.backup(), result.messages(), clock.millis());
+        } catch (WaystationException e) {
+            return run[0].failed(String.valueOf(e.getMessage()), clock.millis());
+        } catch (RuntimeException e) {
+            LOG.error("{} {} failed", begun.kind(), begun.folder(), e);
+            return run[0].failed(e.toString(), clock.millis());
+        }
+    }
+
+    private void end(BackupRun ended, String who, String from) {
+        boolean isGood = ended.failure().isEmpty();
+        if (ended.kind() == Kind.BACKUP && !isGood) {
+            removeIfEmpty(Path.of(ended.folder()));
+        }
+        String after = ended.folder() + " position=" + ended.position();
+        gate.record(
+                who,
+                from,
+                ended.kind() + ENDED,
+                new Change(ended.group(), "", after + " bytes=" + ended.bytesTotal()),
+                isGood ? ActionGuard.DONE : Reason.FAILED + ": " + ended.failure());
+        put(ended);
+        if (ended.kind() == Kind.BACKUP) {
+            LastBackups.ended(shared, ended.group(), isGood, clock.millis());
+        }
+    }
+
+    /** So that the next try can have the same place. */
+    private static void removeIfEmpty(Path folder) {
+        try {
+            Files.deleteIfExists(folder);
+        } catch (IOException e) {
+            LOG.info("Folder {} stays after its backup failed: {}", folder, e.toString());
+        }
+    }
+
+    /** What is under way ends; the folder of a backup is empty then. */
+    @Override
+    public void close() {
+        isClosed = true;
+        thread.shutdown();
+        try {
+            if (!thread.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS)) {
+                LOG.warn("A backup still runs: it has no manifest, and is none");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.waystation.management.backup;
+
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.auth.Session;
+import io.waystation.management.cluster.Nodes;
+import io.waystation.management.service.Operator;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.store.StoredBackup;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Backups of the broker groups of this node, for one operator. Any thread. */
+public final class Backups {
+
+    /** Instead of a group's name. */
+    public static final String ALL = "all";
+
+    /** A replica of several is rebuilt from the others; what restores a backup would not know. */
+    public static final String STRATEGY = "single";
+
+    private final Operator operator;
+    private final Session session;
+    private final BackupRuns runs;
+    private final Nodes.Self self;
+    private final Path data;
+
+    /**
+     * @param data of this node
+     */
+    public Backups(
+            Operator operator, Session session, BackupRuns runs, Nodes.Self self, Path data) {
+        this.operator = operator;
+        this.session = session;
+        this.runs = runs;
+        this.self = self;
+        this.data = data;
+    }
+
+    /** Those of this life of the node that were begun last, the oldest first. */
+    public List<BackupRun> list() {
+        return operator.read(Action.SEE_BACKUPS, runs::list);
+    }
+
+    /**
+     * Begins to back up a group, or {@link #ALL}, while it is written: it goes on by itself, {@link
+     * #list} tells how far it is. Each group gets a folder of its name.
+     *
+     * @param folder absolute, on this node; empty, or not there yet
+     * @throws ManagementException INVALID when it cannot be made, NOT_FOUND when there is no such
+     *     group on this node, CONFLICT while another is under way
+     */
+    public List<BackupRun> create(String group, String folder) {
+        return operator.answer(
+                Action.CREATE_BACKUP,
+                new Change(group, "", folder),
+                () -> runs.begin(groups(group), absolute(folder), session));
+    }
+
+    private static Path absolute(String folder) {
+        Path path = Path.of(folder);
+        if (!path.isAbsolute()) {
+            throw new ManagementException(
+                    Reason.INVALID, "The folder must be an absolute path: " + folder);
+        }
+        return path.normalize();
+    }
+
+    /**
+     * Begins to read all that a folder holds of backups, file by file and message by message: it
+     * goes on by itself, {@link #list} tells how far it is.
+     *
+     * @param folder absolute, on this node: what {@link #create} was given, or a folder in it
+     * @throws ManagementException INVALID when there is no backup, CONFLICT while another is under
+     *     way
+     */
+    public List<BackupRun> check(String folder) {
+        return operator.answer(
+                Action.CHECK_BACKUP,
+                new Change(folder, "", ""),
+                () -> runs.check(found(folder), session));
+    }
+
+    private List<StoredBackup> found(String folder) {
+        try {
+            return runs.archive().in(absolute(folder));
+        } catch (WaystationException e) {
+            throw new ManagementException(Reason.INVALID, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * What a restore of a backup would do to this node.
+     *
+     * @param folder as for {@link #check}
+     * @throws ManagementException INVALID when there is no backup
+     */
+    public RestorePlan previewRestore(String folder) {
+        return operator.preview(Action.RESTORE_BACKUP, () -> plan(folder));
+    }
+
+    private RestorePlan plan(String folder) {
+        Map<String, String> strategies = new TreeMap<>();
+        runs.service().strategies().forEach((name, how) -> strategies.put(name.value(), how));
+        List<StoredBackup> backups = found(folder);
+        StoredBackup chosen =
+                backups.stream()
+                        .filter(each -> strategies.containsKey(each.origin().group().value()))
+                        .findFirst()
+                        .orElse(backups.getFirst());
+        String group = chosen.origin().group().value();
+        return RestorePlan.of(
+                chosen, strategies, self.isAlone(), bytes(data.resolve("groups").resolve(group)));
+    }
+
+    private static long bytes(Path folder) {
+        if (!Files.exists(folder)) {
+            return 0;
+        }
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.mapToLong(file -> file.toFile().isFile() ? file.toFile().length() : 0)
+                    .sum();
+        } catch (IOException | UncheckedIOException e) {
+            throw new ManagementException(Reason.FAILED, folder + " cannot be read: " + e, e);
+        }
+    }
+
+    /**
+     * Has the next start of this node make a backup the data of its group. What came after the
+     * backup is gone then; {@link #list} tells afterwards whether it has worked.
+     *
+     * @param confirmation the name of the group, which the operator has typed
+     * @throws ManagementException INVALID with the obstacle
+     */
+    public void restore(String folder, String confirmation) {
+        operator.change(
+                Action.RESTORE_BACKUP,
+                new Change(confirmation, "", folder),
+                () -> {
+                    RestorePlan planned = plan(folder);
+                    if (!planned.obstacle().isEmpty()) {
+                        throw new ManagementException(Reason.INVALID, planned.obstacle());
+                    }
+                    if (!planned.group().equals(confirmation)) {
+                        throw new ManagementException(
+                                Reason.INVALID, "Type %s to confirm it".formatted(planned.group()));
+                    }
+                    new RestoreOrder(
+                                    planned.group(),
+                                    planned.folder(),
+                                    planned.position(),
+                                    session.who(),
+                                    session.from())
+                            .give(data);
+                });
+    }
+
+    private List<GroupName> groups(String wanted) {
+        Map<GroupName, String> strategies = runs.service().strategies();
+        List<GroupName> chosen =
+                strategies.keySet().stream()
+                        .filter(name -> wanted.equals(ALL) || wanted.equals(name.value()))
+                        .toList();
+        if (chosen.isEmpty()) {
+            throw new ManagementException(
+                    Reason.NOT_FOUND, "This node has no replica of a group " + wanted);
+        }
+        for (GroupName name : chosen) {
+            if (!STRATEGY.equals(strategies.get(name))) {
+                throw new ManagementException(
+                        Reason.INVALID,
+                        "Group "
+                                + name
+                                + " has strategy "
+                                + strategies.get(name)
+                                + ": so far only groups with strategy single can be backed up and"
+                                + " restored");
+            }
+        }
+        return chosen;
+    }
+}

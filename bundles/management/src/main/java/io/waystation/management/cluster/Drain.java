@@ -1,0 +1,45 @@
+package io.waystation.management.cluster;
+
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.Replica;
+
+import java.util.List;
+
+/** What it takes that a node is master of nothing, and stays so. */
+public final class Drain {
+
+    private Drain() {}
+
+    /**
+     * A hand-over for each group of which the node is master; and an obstacle for each of which it
+     * has a replica that nobody else could be master of.
+     *
+     * @param groups all of the cluster
+     */
+    public static List<HandOver> plan(List<BrokerGroup> groups, String node) {
+        return groups.stream()
+                .filter(group -> group.members().contains(node))
+                .map(group -> plan(group, node))
+                .filter(planned -> planned.from().equals(node) || !planned.isPossible())
+                .toList();
+    }
+
+    private static HandOver plan(BrokerGroup group, String node) {
+        String next =
+                group.replicas().stream()
+                        .filter(replica -> !replica.node().equals(node))
+                        .filter(replica -> replica.electable() && !replica.drained())
+                        .filter(replica -> replica.state() != Replica.State.SILENT)
+                        .map(Replica::node)
+                        .findFirst()
+                        .orElse("");
+        return new HandOver(group.name(), group.master(), next, obstacle(group, node, next));
+    }
+
+    private static String obstacle(BrokerGroup group, String node, String next) {
+        return next.isEmpty()
+                ? "no other replica of group %s could be master instead of %s"
+                        .formatted(group.name(), node)
+                : "";
+    }
+}

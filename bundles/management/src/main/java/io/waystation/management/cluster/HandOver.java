@@ -1,0 +1,61 @@
+package io.waystation.management.cluster;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.Replica;
+
+/**
+ * A planned change of a group's master, before it is made.
+ *
+ * @param from node that is master now; empty: there is none
+ * @param to node that will be
+ * @param obstacle why it cannot be, for people; empty: it can
+ */
+public record HandOver(String group, String from, String to, String obstacle) {
+
+    public static HandOver of(BrokerGroup group, String to) {
+        return new HandOver(group.name(), group.master(), to, obstacle(group, to));
+    }
+
+    private static String obstacle(BrokerGroup group, String to) {
+        String name = to + " cannot become master of " + group.name() + ": ";
+        Replica replica =
+                group.replicas().stream()
+                        .filter(each -> each.node().equals(to))
+                        .findFirst()
+                        .orElse(null);
+        if (replica == null) {
+            return name + "it has no replica of it; " + String.join(", ", group.members()) + " do";
+        }
+        if (group.knowledge() == BrokerGroup.Knowledge.ALONE) {
+            return name + "no controller looks after this group";
+        }
+        if (group.master().equals(to)) {
+            return to + " is master of " + group.name() + " already";
+        }
+        if (group.master().isEmpty()) {
+            return name + "there is no master that could hand over; one is being elected";
+        }
+        if (replica.drained() && !replica.electable()) {
+            return name + "its node is drained";
+        }
+        if (!replica.electable()) {
+            return name + "it is not in sync; " + String.join(", ", group.inSync()) + " are";
+        }
+        return replica.state() == Replica.State.SILENT ? name + "it does not answer" : "";
+    }
+
+    public boolean isPossible() {
+        return obstacle.isEmpty();
+    }
+
+    /**
+     * @throws ManagementException INVALID with the obstacle
+     */
+    public void check() {
+        if (!isPossible()) {
+            throw new ManagementException(Reason.INVALID, obstacle);
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.waystation.management.cluster;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.Replica;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A replica that a group is to get or to lose, before that is done.
+ *
+ * @param members nodes that have one afterwards, the preferred master first
+ * @param obstacle why it cannot be, for people; empty: it can
+ */
+public record ReplicaChange(String group, String node, List<String> members, String obstacle) {
+
+    /** Strategy whose promise needs a number of replicas in sync. */
+    private static final String SYNC = "sync";
+
+    public ReplicaChange {
+        members = List.copyOf(members);
+    }
+
+    public static ReplicaChange adding(BrokerGroup group, String node) {
+        List<String> members = new ArrayList<>(group.members());
+        members.add(node);
+        String obstacle = obstacle(group);
+        if (obstacle.isEmpty() && group.members().contains(node)) {
+            obstacle = "%s has a replica of %s already".formatted(node, group.name());
+        }
+        return new ReplicaChange(group.name(), node, members, obstacle);
+    }
+
+    public static ReplicaChange removing(BrokerGroup group, String node) {
+        List<String> members = new ArrayList<>(group.members());
+        members.remove(node);
+        String obstacle = obstacle(group);
+        if (obstacle.isEmpty()) {
+            obstacle = obstacleOfRemoval(group, node);
+        }
+        return new ReplicaChange(group.name(), node, members, obstacle);
+    }
+
+    private static String obstacle(BrokerGroup group) {
+        return switch (group.knowledge()) {
+            case ALONE -> "no controller looks after " + group.name();
+            case SELF_ELECTED ->
+                    group.members().size() == 1
+                            ? "%s was begun with one replica, and keeps to that"
+                                    .formatted(group.name())
+                            : "";
+            case ADOPTING, IN_DOUBT ->
+                    "it is not known who has all of %s: all of its replicas have to be back first"
+                            .formatted(group.name());
+            case SETTLED -> "";
+        };
+    }
+
+    private static String obstacleOfRemoval(BrokerGroup group, String node) {
+        if (!group.members().contains(node)) {
+            return "%s has no replica of %s; %s do"
+                    .formatted(node, group.name(), String.join(", ", group.members()));
+        }
+        boolean isAnyLeft =
+                group.replicas().stream()
+                        .anyMatch(
+                                replica ->
+                                        !replica.node().equals(node)
+                                                && replica.inSync()
+                                                && !replica.inDoubt()
+                                                && replica.state() != Replica.State.SILENT);
+        if (!isAnyLeft) {
+            return "nobody but %s has all of %s and answers".formatted(node, group.name());
+        }
+        if (group.knowledge() == BrokerGroup.Knowledge.SELF_ELECTED) {
+            return obstacleOfMajority(group, node);
+        }
+        int left = group.inSync().size() - 1;
+        boolean stopsWrites =
+                group.inSync().contains(node)
+                        && group.strategy().equals(SYNC)
+                        && left < group.minInSync();
+        return stopsWrites
+                ? "%s replicas of %s would be in sync, and it takes writes from minInSync=%s on"
+                        .formatted(left, group.name(), group.minInSync())
+                : "";
+    }
+
+    private static String obstacleOfMajority(BrokerGroup group, String node) {
+        int others = group.members().size() - 1;
+        long left = group.inSync().stream().filter(each -> !each.equals(node)).count();
+        return left <= others / 2
+                ? "only %s of the other %s replicas of %s are in sync, and it takes more than half"
+                        .formatted(left, others, group.name())
+                : "";
+    }
+
+    public boolean isPossible() {
+        return obstacle.isEmpty();
+    }
+
+    /**
+     * @throws ManagementException INVALID with the obstacle
+     */
+    void check() {
+        if (!isPossible()) {
+            throw new ManagementException(Reason.INVALID, obstacle);
+        }
+    }
+}

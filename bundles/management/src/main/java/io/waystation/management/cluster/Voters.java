@@ -1,0 +1,151 @@
+package io.waystation.management.cluster;
+
+import io.waystation.controller.Configuration;
+import io.waystation.controller.ControllerView;
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.config.ClusterConfiguration;
+import io.waystation.management.service.Operator;
+import io.waystation.management.state.Controller;
+import io.waystation.spi.NodeId;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Nodes that vote in the controller, for one operator. Any thread. */
+public final class Voters {
+
+    /** Each voter more or less takes two or three seconds. */
+    private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final Operator operator;
+    private final Controller controller;
+    private final ClusterConfiguration configuration;
+    private final Supplier<Set<String>> cluster;
+
+    /**
+     * @param cluster all nodes
+     */
+    public Voters(
+            Operator operator,
+            Controller controller,
+            ClusterConfiguration configuration,
+            Supplier<Set<String>> cluster) {
+        this.operator = operator;
+        this.controller = controller;
+        this.configuration = configuration;
+        this.cluster = cluster;
+    }
+
+    /** Those that vote, and those that shall. */
+    public List<Voter> list() {
+        return operator.read(Action.SEE_NODES, () -> list(view()));
+    }
+
+    private static List<Voter> list(ControllerView view) {
+        Set<String> voting = voting(view);
+        Set<String> wanted = wanted(view);
+        Set<String> all = new TreeSet<>(voting);
+        all.addAll(wanted);
+        return all.stream()
+                .map(
+                        node ->
+                                new Voter(
+                                        node,
+                                        voting.contains(node),
+                                        wanted.contains(node),
+                                        view.leader().value().equals(node)))
+                .toList();
+    }
+
+    private static Set<String> voting(ControllerView view) {
+        return names(view.state().voters().nodes());
+    }
+
+    private static Set<String> wanted(ControllerView view) {
+        List<NodeId> document = view.state().configuration().voters();
+        return document.isEmpty() ? voting(view) : names(document);
+    }
+
+    private static Set<String> names(Collection<NodeId> nodes) {
+        return nodes.stream().map(NodeId::value).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** What it means that some nodes more vote. */
+    public VoterChange previewAdd(List<String> nodes) {
+        return operator.preview(Action.ADD_VOTER, () -> adding(view(), nodes));
+    }
+
+    /** What it means that some nodes do not vote any more. */
+    public VoterChange previewRemove(List<String> nodes) {
+        return operator.preview(
+                Action.REMOVE_VOTER, () -> VoterChange.removing(wanted(view()), nodes));
+    }
+
+    private VoterChange adding(ControllerView view, List<String> nodes) {
+        return VoterChange.adding(cluster.get(), wanted(view), nodes);
+    }
+
+    /**
+     * Lets some nodes more vote. The controller takes one after the other, each when it knows all
+     * that was decided; waits for that, some seconds for each.
+     *
+     * @throws ManagementException INVALID with the obstacle, CONFLICT when the configuration
+     *     document was changed meanwhile, FAILED when it has not come about yet
+     */
+    public List<Voter> add(List<String> nodes) {
+        return operator.answer(
+                Action.ADD_VOTER,
+                new Change(String.join(", ", nodes), "", "voter"),
+                () -> carryOut(view -> adding(view, nodes)));
+    }
+
+    /**
+     * Takes the vote from some nodes, one after the other.
+     *
+     * @throws ManagementException as {@link #add}
+     */
+    public List<Voter> remove(List<String> nodes) {
+        return operator.answer(
+                Action.REMOVE_VOTER,
+                new Change(String.join(", ", nodes), "voter", ""),
+                () -> carryOut(view -> VoterChange.removing(wanted(view), nodes)));
+    }
+
+    private List<Voter> carryOut(Function<ControllerView, VoterChange> plan) {
+        ControllerView view = view();
+        VoterChange planned = plan.apply(view);
+        planned.check();
+        configuration.changeFor(
+                view, Configuration.VOTERS, Optional.of(String.join("+", planned.voters())));
+        Set<String> wanted = new TreeSet<>(planned.voters());
+        long startNs = System.nanoTime();
+        while (!voting(view).equals(wanted) && System.nanoTime() - startNs < CHANGE_NS_MAX) {
+            LockSupport.parkNanos(LOOK_AGAIN_NS);
+            view = view();
+        }
+        if (!voting(view).equals(wanted)) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "%s vote so far, not %s; the controller goes on trying"
+                            .formatted(String.join(", ", voting(view)), String.join(", ", wanted)));
+        }
+        return list(view);
+    }
+
+    private ControllerView view() {
+        return controller.view().orElseThrow(Controller::alone);
+    }
+}

@@ -1,0 +1,289 @@
+package io.waystation.management.config;
+
+import io.waystation.controller.Configuration;
+import io.waystation.controller.ConfigurationCatalogue;
+import io.waystation.controller.ConfigurationCatalogue.Option;
+import io.waystation.controller.ConfigurationDocument.Outcome;
+import io.waystation.controller.ControllerView;
+import io.waystation.controller.GroupRecord;
+import io.waystation.controller.ReplicaView;
+import io.waystation.controller.Revision;
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.config.ConfigurationRevision.Difference;
+import io.waystation.management.connect.GroupReader;
+import io.waystation.management.service.Operator;
+import io.waystation.management.state.Controller;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The cluster's configuration document, for one operator. Any thread. */
+public final class ClusterConfiguration {
+
+    private static final String TARGET = "configuration";
+
+    private final Operator operator;
+    private final Controller controller;
+    private final String node;
+
+    /**
+     * @param node where the operator is signed in
+     */
+    public ClusterConfiguration(Operator operator, Controller controller, String node) {
+        this.operator = operator;
+        this.controller = controller;
+        this.node = node;
+    }
+
+    /** What is wanted, and what is. */
+    public ConfigurationState state() {
+        return operator.read(
+                Action.SEE_CONFIGURATION,
+                () -> {
+                    ControllerView view = view();
+                    List<ConfigurationState.Entry> entries = new ArrayList<>();
+                    for (GroupRecord group : view.state().groups().values()) {
+                        for (Option option : ConfigurationCatalogue.GROUP_OPTIONS) {
+                            entries.add(entry(view, group, option));
+                        }
+                    }
+                    return new ConfigurationState(view.state().configuration().revision(), entries);
+                });
+    }
+
+    private static ConfigurationState.Entry entry(
+            ControllerView view, GroupRecord group, Option option) {
+        Map<String, String> actual = new LinkedHashMap<>();
+        group.members()
+                .forEach(node -> actual.put(node.value(), actual(view, group, node, option)));
+        String key = Configuration.key(group.group(), option.name());
+        return new ConfigurationState.Entry(
+                key,
+                view.state().configuration().values().getOrDefault(key, ""),
+                actual,
+                option.values().toString(),
+                option.description());
+    }
+
+    private static String actual(
+            ControllerView view, GroupRecord group, NodeId node, Option option) {
+        return view.replicas().stream()
+                .filter(
+                        replica ->
+                                replica.group().equals(group.group())
+                                        && replica.node().equals(node))
+                .map(ReplicaView::options)
+                .map(options -> options.getOrDefault(option.name(), ""))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** The revisions that are kept, newest first. */
+    public List<ConfigurationRevision> history() {
+        return operator.read(
+                Action.SEE_CONFIGURATION,
+                () -> revisions(view().state().configuration().history()).reversed());
+    }
+
+    private static List<ConfigurationRevision> revisions(List<Revision> revisions) {
+        return revisions.stream().map(ConfigurationRevision::of).toList();
+    }
+
+    /**
+     * What makes the document of one revision that of another.
+     *
+     * @throws ManagementException NOT_FOUND when one of them is not known any more
+     */
+    public List<Difference> difference(long from, long to) {
+        return operator.read(
+                Action.SEE_CONFIGURATION,
+                () -> {
+                    Configuration now = view().state().configuration();
+                    return ConfigurationRevision.differences(
+                            valuesAt(now, from), valuesAt(now, to));
+                });
+    }
+
+    /**
+     * What a change would do.
+     *
+     * @param changes by key; an empty value takes it away
+     * @throws ManagementException INVALID when it cannot be
+     */
+    public ConfigurationPlan plan(Map<String, String> changes) {
+        return operator.preview(
+                Action.CHANGE_CONFIGURATION,
+                () -> {
+                    ControllerView view = view();
+                    Map<String, String> wanted =
+                            new TreeMap<>(view.state().configuration().values());
+                    changes.forEach(
+                            (key, value) ->
+                                    wanted.compute(
+                                            key, (same, old) -> value.isEmpty() ? null : value));
+                    return plan(view, wanted);
+                });
+    }
+
+    /**
+     * What rolling back would do.
+     *
+     * @throws ManagementException NOT_FOUND when that revision is not known any more
+     */
+    public ConfigurationPlan planRollBack(long toRevision) {
+        return operator.preview(
+                Action.CHANGE_CONFIGURATION,
+                () -> {
+                    ControllerView view = view();
+                    return plan(view, valuesAt(view.state().configuration(), toRevision));
+                });
+    }
+
+    private static Map<String, String> valuesAt(Configuration configuration, long revision) {
+        return configuration
+                .valuesAt(revision)
+                .orElseThrow(
+                        () ->
+                                new ManagementException(
+                                        Reason.NOT_FOUND,
+                                        "Revision " + revision + " is not known"));
+    }
+
+    private static ConfigurationPlan plan(ControllerView view, Map<String, String> wanted) {
+        Configuration now = view.state().configuration();
+        List<Difference> changes = ConfigurationRevision.differences(now.values(), wanted);
+        for (Difference change : changes) {
+            if (!change.after().isEmpty()) {
+                check(view, change.key(), change.after());
+            }
+        }
+        Configuration then = new Configuration(wanted, now.history());
+        List<String> effects = new ArrayList<>(NetworkTable.effects(now, then));
+        effects.addAll(
+                view.state().groups().values().stream()
+                        .filter(group -> !then.ofGroup(group.group()).equals(group.options()))
+                        .flatMap(
+                                group ->
+                                        OptionEffects.of(view, group, then.ofGroup(group.group()))
+                                                .stream())
+                        .toList());
+        return new ConfigurationPlan(now.revision(), changes, effects);
+    }
+
+    /**
+     * @throws ManagementException INVALID when the document cannot have that value
+     */
+    public static void check(ControllerView view, String key, String value) {
+        try {
+            ConfigurationCatalogue.check(key, value, view.state());
+        } catch (WaystationException e) {
+            throw new ManagementException(Reason.INVALID, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * Changes some values.
+     *
+     * @param seenRevision that the operator saw
+     * @param changes by key; an empty value takes it away
+     * @return the revision that the document has then
+     * @throws ManagementException CONFLICT with what others did since, INVALID when it cannot be,
+     *     FAILED when no voter leads
+     */
+    public long change(long seenRevision, Map<String, String> changes) {
+        Map<String, Optional<String>> wanted = new TreeMap<>();
+        changes.forEach(
+                (key, value) ->
+                        wanted.put(key, Optional.of(value).filter(text -> !text.isEmpty())));
+        return operator.answer(
+                Action.CHANGE_CONFIGURATION,
+                new Change(TARGET, "revision " + seenRevision, new TreeMap<>(changes).toString()),
+                () -> replace(seenRevision, wanted));
+    }
+
+    /**
+     * Changes one value, as part of another action.
+     *
+     * @param reading on which that was decided
+     * @param value empty takes it away
+     * @throws ManagementException as {@link #change}
+     */
+    public void changeFor(GroupReader.Reading reading, String key, Optional<String> value) {
+        ControllerView view = reading.view();
+        if (view == null) {
+            throw Controller.alone();
+        }
+        changeFor(view, key, value);
+    }
+
+    public void changeFor(ControllerView view, String key, Optional<String> value) {
+        changeFor(view, Map.of(key, value));
+    }
+
+    public void changeFor(ControllerView view, Map<String, Optional<String>> values) {
+        long unused = replace(view.state().configuration().revision(), values);
+    }
+
+    private long replace(long seenRevision, Map<String, Optional<String>> wanted) {
+        return revision(
+                seenRevision,
+                controller.document(document -> document.change(seenRevision, author(), wanted)));
+    }
+
+    /**
+     * Makes a new revision with the content of an old one.
+     *
+     * @param seenRevision that the operator saw
+     * @return the revision that the document has then
+     * @throws ManagementException as {@link #change}
+     */
+    public long rollBack(long seenRevision, long toRevision) {
+        return operator.answer(
+                Action.CHANGE_CONFIGURATION,
+                new Change(TARGET, "revision " + seenRevision, "as revision " + toRevision),
+                () ->
+                        revision(
+                                seenRevision,
+                                controller.document(
+                                        document ->
+                                                document.rollBack(
+                                                        seenRevision, author(), toRevision))));
+    }
+
+    private static long revision(long seenRevision, Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Done done -> done.now().revision();
+            case Outcome.Overtaken overtaken ->
+                    throw new ManagementException(
+                            Reason.CONFLICT,
+                            "Revision %s is not the last any more; since then: %s"
+                                    .formatted(
+                                            seenRevision,
+                                            revisions(overtaken.now().since(seenRevision)).stream()
+                                                    .map(ConfigurationRevision::describe)
+                                                    .collect(Collectors.joining("; "))));
+        };
+    }
+
+    /** Each node has accounts of its own. */
+    private String author() {
+        return operator.name() + " at " + node;
+    }
+
+    /**
+     * @throws ManagementException INVALID on a node that is alone, FAILED while no voter leads
+     */
+    public ControllerView view() {
+        return controller.view().orElseThrow(Controller::alone);
+    }
+}

@@ -1,0 +1,132 @@
+package io.waystation.management.connect;
+
+import io.waystation.client.Admin;
+import io.waystation.client.ClientOptions;
+import io.waystation.client.MessageCount;
+import io.waystation.client.Waystation;
+import io.waystation.client.WaystationException;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.wire.Credentials;
+import io.waystation.wire.body.SubscriptionGroupConfig;
+import io.waystation.wire.body.TopicConfig;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/** The cluster as its clients see it. The client is made when it is first needed. Any thread. */
+public final class Cluster implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
+    private static final int CALL_MS_MAX = 5_000;
+
+    private final Supplier<String> nameServers;
+    private final Supplier<Optional<Credentials>> keys;
+    private final Catalogue<TopicConfig, Topic> topics =
+            new Catalogue<>(known -> admin().topicSettings(known), Topic::of);
+    private final Catalogue<SubscriptionGroupConfig, ConsumerGroup> groups =
+            new Catalogue<>(known -> admin().groups(known), ConsumerGroup::of);
+    private @Nullable Waystation client;
+    private boolean closed;
+
+    /**
+     * @param nameServers {@code host:port}, several joined by {@code ;}; empty while there is none
+     * @param keys of this node, for brokers that ask for them
+     */
+    public Cluster(Supplier<String> nameServers, Supplier<Optional<Credentials>> keys) {
+        this.nameServers = nameServers;
+        this.keys = keys;
+    }
+
+    /** Where clients of this cluster find their name servers; empty while there are none. */
+    String nameServers() {
+        return nameServers.get();
+    }
+
+    public Admin admin() {
+        return client().admin();
+    }
+
+    /** All topics, those of the system, retries and dead letters too, by name. */
+    public List<Topic> topics() {
+        return topics.now();
+    }
+
+    /** All consumer groups, by name. */
+    public List<ConsumerGroup> groups() {
+        return groups.now();
+    }
+
+    /**
+     * Asks the same about each of some names, all at once.
+     *
+     * @return by name, without those that have no answer
+     */
+    public Map<String, Load> loads(
+            Collection<String> names, BiFunction<Admin, String, MessageCount> question) {
+        Admin admin = admin();
+        Map<String, Load> loads = new ConcurrentHashMap<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (String name : names) {
+                threads.execute(
+                        () -> {
+                            try {
+                                MessageCount count = question.apply(admin, name);
+                                loads.put(name, new Load(count.messages(), count.perSecond()));
+                            } catch (WaystationException e) {
+                                LOG.debug("Nothing is known of {}: {}", name, e.toString());
+                            }
+                        });
+            }
+        }
+        return loads;
+    }
+
+    public synchronized Waystation client() {
+        if (closed) {
+            throw new ManagementException(Reason.FAILED, "The node is being stopped");
+        }
+        Waystation made = client;
+        if (made == null) {
+            String list = nameServers.get();
+            if (list.isEmpty()) {
+                throw new ManagementException(
+                        Reason.FAILED, "The name server of this node does not answer yet");
+            }
+            made =
+                    Waystation.connect(
+                            ClientOptions.of(list)
+                                    .credentials(keys)
+                                    .callTimeoutMs(CALL_MS_MAX)
+                                    .connectTimeoutMs(CALL_MS_MAX)
+                                    .ioThreads(1)
+                                    .callbackThreads(1));
+            client = made;
+        }
+        return made;
+    }
+
+    @Override
+    public void close() {
+        Waystation made;
+        synchronized (this) {
+            closed = true;
+            made = client;
+            client = null;
+        }
+        if (made != null) {
+            made.close();
+        }
+    }
+}

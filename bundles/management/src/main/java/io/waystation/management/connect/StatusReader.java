@@ -1,0 +1,66 @@
+package io.waystation.management.connect;
+
+import io.waystation.client.Admin;
+import io.waystation.client.WaystationException;
+import io.waystation.management.connect.ClusterStatus.Group;
+import io.waystation.wire.body.BrokerData;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Map;
+
+/** Asks the name servers which broker groups there are, and each master how it does. Any thread. */
+public final class StatusReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StatusReader.class);
+
+    private StatusReader() {}
+
+    public static ClusterStatus read(Cluster cluster) {
+        Admin admin = cluster.admin();
+        List<Group> groups =
+                admin.cluster().brokers().values().stream()
+                        .map(broker -> group(broker, runtime(admin, broker)))
+                        .sorted((a, b) -> a.name().compareTo(b.name()))
+                        .toList();
+        return new ClusterStatus(cluster.nameServers(), groups);
+    }
+
+    /** Empty when the master does not answer, or there is none. */
+    private static Map<String, String> runtime(Admin admin, BrokerData broker) {
+        String master = broker.addresses().get(0L);
+        if (master == null) {
+            return Map.of();
+        }
+        try {
+            return admin.brokerRuntime(master);
+        } catch (WaystationException e) {
+            LOG.debug("{} does not answer: {}", broker.brokerName(), e.toString());
+            return Map.of();
+        }
+    }
+
+    private static Group group(BrokerData broker, Map<String, String> runtime) {
+        String zone = broker.zoneName();
+        return new Group(
+                broker.brokerName(),
+                broker.cluster(),
+                zone == null ? "" : zone,
+                Map.copyOf(broker.addresses()),
+                !runtime.isEmpty(),
+                first(runtime.get("putTps")),
+                first(runtime.get("getTransferredTps")),
+                (long) first(runtime.get("putMessageTimesTotal")),
+                first(runtime.get("commitLogDiskRatio")) * 100);
+    }
+
+    /** The first number of a value, which is the one of the shortest time. */
+    static double first(@Nullable String value) {
+        return value == null || value.isBlank()
+                ? 0
+                : Double.parseDouble(value.strip().split(" ", -1)[0]);
+    }
+}

@@ -1,0 +1,54 @@
+package io.waystation.management.connect;
+
+import io.waystation.wire.body.QueueData;
+import io.waystation.wire.body.TopicConfig;
+
+/**
+ * A topic as an operator declares it; on each broker group the same.
+ *
+ * @param readQueues queues that consumers share, 1 to 1024
+ * @param writeQueues queues that producers write to, 1 to 1024
+ * @param localFirst whether clients write and read in their own zone as long as it can be
+ */
+public record Topic(
+        String name,
+        int readQueues,
+        int writeQueues,
+        boolean readable,
+        boolean writable,
+        boolean ordered,
+        boolean localFirst)
+        implements Comparable<Topic> {
+
+    static Topic of(TopicConfig config) {
+        return new Topic(
+                config.topicName(),
+                config.readQueueNums(),
+                config.writeQueueNums(),
+                (config.perm() & QueueData.PERM_READ) != 0,
+                (config.perm() & QueueData.PERM_WRITE) != 0,
+                config.order(),
+                Boolean.parseBoolean(config.attributes().get(TopicConfig.LOCAL_FIRST)));
+    }
+
+    @Override
+    public int compareTo(Topic other) {
+        return name.compareTo(other.name);
+    }
+
+    /** For people, in one line. */
+    public String describe() {
+        return "readQueues="
+                + readQueues
+                + " writeQueues="
+                + writeQueues
+                + " readable="
+                + readable
+                + " writable="
+                + writable
+                + " ordered="
+                + ordered
+                + " localFirst="
+                + localFirst;
+    }
+}

@@ -1,0 +1,245 @@
+package io.waystation.management.jms;
+
+import io.waystation.client.WaystationException;
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.connect.Cluster;
+import io.waystation.management.service.Operator;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsCommand;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Manages JMS destinations, subscriptions and transactions for one operator. Thread-safe. */
+public final class JmsManagement {
+    private final Operator operator;
+    private final Cluster cluster;
+
+    public JmsManagement(Operator operator, Cluster cluster) {
+        this.operator = operator;
+        this.cluster = cluster;
+    }
+
+    /** Returns all queues and topics, sorted by name. */
+    public List<JmsDestination> destinations() {
+        return list(JmsCommand.LIST_DESTINATIONS, new JmsFields(), JmsDestination::of).stream()
+                .sorted(Comparator.comparing(JmsDestination::name))
+                .toList();
+    }
+
+    public JmsDestination destination(DestinationKind kind, String name) {
+        return list(JmsCommand.LIST_DESTINATIONS, request(kind, name), JmsDestination::of)
+                .getFirst();
+    }
+
+    /**
+     * Creates a destination or changes the given settings.
+     *
+     * @param settings by the names in {@link JmsDestination}; numbers are {@code Long}
+     */
+    public JmsDestination put(DestinationKind kind, String name, Map<String, Object> settings) {
+        operator.change(
+                Action.PUT_JMS_DESTINATION,
+                change(kind, name, new TreeMap<>(settings).toString()),
+                () ->
+                        call(
+                                JmsCommand.PUT_DESTINATION,
+                                withArguments(request(kind, name), settings)));
+        return destination(kind, name);
+    }
+
+    /** Deletes a destination with its messages. Fails with CONFLICT while it has consumers. */
+    public void delete(DestinationKind kind, String name) {
+        operator.change(
+                Action.DELETE_JMS_DESTINATION,
+                change(kind, name, ""),
+                () -> call(JmsCommand.DELETE_DESTINATION, request(kind, name)));
+    }
+
+    /**
+     * Returns up to 100 available messages of a queue.
+     *
+     * @param cursor from the previous page; empty for the first
+     */
+    public JmsMessage.Page browse(String queue, String selector, String cursor) {
+        return operator.read(
+                Action.SEE_MESSAGES,
+                () -> {
+                    JmsFields request =
+                            request(DestinationKind.QUEUE, queue).with(JmsField.SELECTOR, selector);
+                    Long next = cursor.isEmpty() ? 0 : number("cursor", cursor);
+                    List<JmsFields> items = List.of();
+                    while (items.isEmpty() && next != null) {
+                        JmsFields page =
+                                call(JmsCommand.BROWSE, request.with(JmsField.CURSOR, next));
+                        items = page.get(JmsField.ITEMS);
+                        next = page.find(JmsField.CURSOR);
+                    }
+                    return new JmsMessage.Page(
+                            items.stream().map(JmsMessage::of).toList(),
+                            next == null ? "" : next.toString());
+                });
+    }
+
+    /** Deletes the matching messages that no consumer holds, and returns their number. */
+    public long purge(DestinationKind kind, String name, String selector) {
+        return operator.answer(
+                Action.PURGE_JMS_MESSAGES,
+                change(kind, name, "selector=" + selector),
+                () -> transfer(JmsCommand.PURGE, request(kind, name), selector));
+    }
+
+    /** Moves matching messages to an existing queue, and returns their number. */
+    public long move(String queue, String target, String selector) {
+        return operator.answer(
+                Action.MOVE_JMS_MESSAGES,
+                change(DestinationKind.QUEUE, queue, "target=" + target + " selector=" + selector),
+                () ->
+                        transfer(
+                                JmsCommand.MOVE,
+                                withArguments(
+                                        request(DestinationKind.QUEUE, queue),
+                                        Map.of("target", validName(target))),
+                                selector));
+    }
+
+    /** Returns matching dead letters to where they failed, and returns their number. */
+    public long retry(String queue, String selector) {
+        return operator.answer(
+                Action.MOVE_JMS_MESSAGES,
+                change(DestinationKind.QUEUE, queue, "retry selector=" + selector),
+                () -> transfer(JmsCommand.RETRY, request(DestinationKind.QUEUE, queue), selector));
+    }
+
+    public List<JmsSubscription> subscriptions() {
+        return list(JmsCommand.LIST_SUBSCRIPTIONS, new JmsFields(), JmsSubscription::of);
+    }
+
+    /** Deletes a durable subscription. Fails with CONFLICT while it has consumers. */
+    public void unsubscribe(String id) {
+        operator.change(
+                Action.DELETE_JMS_SUBSCRIPTION,
+                new Change(id, "", ""),
+                () ->
+                        call(
+                                JmsCommand.DELETE_SUBSCRIPTION,
+                                withArguments(
+                                        new JmsFields(),
+                                        Map.of("id", number("subscription id", id)))));
+    }
+
+    /** Returns the XA branches in doubt. */
+    public List<JmsTransaction> transactions() {
+        return list(JmsCommand.LIST_TRANSACTIONS, new JmsFields(), JmsTransaction::of);
+    }
+
+    /** Decides an XA branch without its transaction manager, or forgets such a decision. */
+    public void resolve(String xid, JmsTransaction.Decision decision) {
+        JmsCommand command =
+                switch (decision) {
+                    case COMMIT -> JmsCommand.COMMIT_TRANSACTION;
+                    case ROLLBACK -> JmsCommand.ROLLBACK_TRANSACTION;
+                    case FORGET -> JmsCommand.FORGET_TRANSACTION;
+                };
+        operator.change(
+                Action.RESOLVE_JMS_TRANSACTION,
+                new Change(xid, "", decision.name()),
+                () ->
+                        call(
+                                command,
+                                new JmsFields().with(JmsField.XID, HexFormat.of().parseHex(xid))));
+    }
+
+    private <T> List<T> list(JmsCommand command, JmsFields request, Function<JmsFields, T> read) {
+        return operator.read(
+                Action.SEE_JMS,
+                () -> {
+                    List<T> all = new ArrayList<>();
+                    do {
+                        JmsFields page = call(command, request);
+                        page.get(JmsField.ITEMS).forEach(item -> all.add(read.apply(item)));
+                        request.with(JmsField.CURSOR, page.find(JmsField.CURSOR));
+                    } while (request.has(JmsField.CURSOR));
+                    return all;
+                });
+    }
+
+    private long transfer(JmsCommand command, JmsFields request, String selector) {
+        request.with(JmsField.SELECTOR, selector);
+        long count = 0;
+        do {
+            JmsFields slice = call(command, request);
+            count += slice.get(JmsField.COUNT);
+            request.with(JmsField.CONTINUATION, slice.find(JmsField.CONTINUATION));
+        } while (request.has(JmsField.CONTINUATION));
+        return count;
+    }
+
+    private JmsFields call(JmsCommand command, JmsFields request) {
+        try {
+            return cluster.admin().jms(command, request);
+        } catch (WaystationException e) {
+            Reason reason =
+                    switch (JmsError.of(e.responseCode())) {
+                        case INVALID_DESTINATION, XID_UNKNOWN -> Reason.NOT_FOUND;
+                        case INVALID_REQUEST, INVALID_SELECTOR, LIMIT_EXCEEDED -> Reason.INVALID;
+                        case ILLEGAL_STATE,
+                                FULL,
+                                UNSUPPORTED,
+                                ROLLED_BACK,
+                                HEURISTIC_COMMIT,
+                                HEURISTIC_ROLLBACK ->
+                                Reason.CONFLICT;
+                        default -> Reason.FAILED;
+                    };
+            throw new ManagementException(reason, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static JmsFields request(DestinationKind kind, String name) {
+        JmsAddress.Kind addressKind =
+                kind == DestinationKind.QUEUE ? JmsAddress.Kind.QUEUE : JmsAddress.Kind.TOPIC;
+        return new JmsFields()
+                .with(JmsField.DESTINATION, new JmsAddress(addressKind, validName(name)));
+    }
+
+    private static JmsFields withArguments(JmsFields request, Map<String, Object> arguments) {
+        return request.with(JmsField.PROPERTIES, new HashMap<String, @Nullable Object>(arguments));
+    }
+
+    private static String validName(String name) {
+        if (!JmsAddress.isValidName(name)) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "A destination name must have 1 to 255 characters and no control characters");
+        }
+        return name;
+    }
+
+    private static long number(String what, String text) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw new ManagementException(Reason.INVALID, "The " + what + " must be a number", e);
+        }
+    }
+
+    private static Change change(DestinationKind kind, String name, String detail) {
+        return new Change(kind.name().toLowerCase(Locale.ROOT) + " " + name, "", detail);
+    }
+}

@@ -1,0 +1,7 @@
+/** Actions on topics, consumer groups and messages. */
+@org.osgi.annotation.bundle.Export
+@org.osgi.annotation.versioning.Version("0.1.0")
+@NullMarked
+package io.waystation.management.messaging;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,228 @@
+package io.waystation.management.metrics;
+
+import io.waystation.controller.schema.Schema;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.state.H2Database;
+import io.waystation.spi.file.DurableFiles;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What was measured, in a database of its own. All values of one time are one row of numbers; which
+ * series they belong to, the row's layout, is written once for all rows that have the same. The
+ * last minute can be lost with the process. Any thread.
+ */
+public final class HistoryStore implements AutoCloseable {
+
+    /** Of one time; those behind them in their order are not kept. */
+    static final int SERIES_MAX = 500;
+
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryStore.class);
+    private static final String NAME = "history";
+    private static final long WRITE_DELAY_MS = TimeUnit.MINUTES.toMillis(1);
+
+    private final H2Database database;
+    private final Map<Resolution, Long> newest = new EnumMap<>(Resolution.class);
+    private Set<Series> layout = Set.of();
+    private long layoutId;
+
+    private HistoryStore(H2Database database) {
+        this.database = database;
+        for (Resolution each : Resolution.values()) {
+            newest.put(each, number("select max(at_ms) from " + each.table()));
+        }
+        layoutId = number("select max(id) from layout");
+    }
+
+    private long number(String sql) {
+        return database.query(sql, row -> row.getLong(1)).getFirst();
+    }
+
+    /**
+     * Opens the database, or makes it. One that is damaged is put aside: nobody is to do without
+     * the console for it.
+     *
+     * @throws ManagementException FAILED when it cannot be made either
+     */
+    public static HistoryStore open(Path folder) {
+        try {
+            return new HistoryStore(database(folder));
+        } catch (ManagementException e) {
+            LOG.warn("The history of this node begins anew, the old one is put aside", e);
+            putAside(folder);
+            return new HistoryStore(database(folder));
+        }
+    }
+
+    private static H2Database database(Path folder) {
+        return H2Database.open(
+                folder,
+                Schema.of(
+                        NAME,
+                        List.of(
+                                "create table if not exists layout (id bigint primary key, series"
+                                        + " varchar not null)",
+                                schema(Resolution.FINE),
+                                schema(Resolution.COARSE))),
+                WRITE_DELAY_MS);
+    }
+
+    private static void putAside(Path folder) {
+        try {
+            DurableFiles.move(folder.resolve(NAME + ".mv.db"), folder.resolve(NAME + ".damaged"));
+        } catch (IOException e) {
+            throw new ManagementException(Reason.FAILED, "Cannot put the history aside: " + e, e);
+        }
+    }
+
+    private static String schema(Resolution resolution) {
+        return "create table if not exists "
+                + resolution.table()
+                + " (at_ms bigint primary key, layout bigint not null, numbers varbinary not null)";
+    }
+
+    /** When the newest values were measured, ms since 1970; 0: there are none. */
+    synchronized long newestMs(Resolution resolution) {
+        return newest.getOrDefault(resolution, 0L);
+    }
+
+    /**
+     * Keeps what was measured at a time, in its step of {@link Resolution#FINE}. When a step of
+     * {@link Resolution#COARSE} is over by that, it gets one value of all that are in it, and what
+     * is too old is let go.
+     */
+    public synchronized void add(long atMs, Map<Series, Double> values) {
+        long before = newestMs(Resolution.FINE);
+        put(Resolution.FINE, atMs, values);
+        if (before > 0 && Resolution.COARSE.stepOf(before) < Resolution.COARSE.stepOf(atMs)) {
+            condense(Resolution.COARSE.stepOf(before));
+            letGo(atMs);
+        }
+    }
+
+    private void condense(long stepMs) {
+        Map<Series, Double> values = new HashMap<>();
+        for (Timeline.Line line :
+                read(Resolution.FINE, stepMs, Resolution.COARSE.stepMs(), 1).lines()) {
+            Double value = line.values().getFirst();
+            if (value != null) {
+                values.put(new Series(line.measure(), line.of()), value);
+            }
+        }
+        put(Resolution.COARSE, stepMs, values);
+    }
+
+    private void put(Resolution resolution, long atMs, Map<Series, Double> values) {
+        if (values.isEmpty()) {
+            return;
+        }
+        Set<Series> kept = values.size() > SERIES_MAX ? first(values.keySet()) : values.keySet();
+        if (!layout.containsAll(kept)) {
+            begin(first(kept));
+        }
+        ByteBuffer numbers = ByteBuffer.allocate(layout.size() * Float.BYTES);
+        for (Series series : layout) {
+            numbers.putFloat(values.getOrDefault(series, Double.NaN).floatValue());
+        }
+        long stepMs = resolution.stepOf(atMs);
+        change(
+                "merge into " + resolution.table() + " values (?, ?, ?)",
+                stepMs,
+                layoutId,
+                numbers.array());
+        newest.put(resolution, stepMs);
+    }
+
+    private static Set<Series> first(Set<Series> series) {
+        return series.stream()
+                .sorted()
+                .limit(SERIES_MAX)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** Makes a layout, and lets go of those that no row has any more. */
+    private void begin(Set<Series> series) {
+        change(
+                "delete from layout where id not in (select layout from "
+                        + Resolution.FINE.table()
+                        + " union select layout from "
+                        + Resolution.COARSE.table()
+                        + ")");
+        layoutId++;
+        layout = series;
+        change(
+                "insert into layout values (?, ?)",
+                layoutId,
+                series.stream().map(Series::toString).collect(Collectors.joining("\n")));
+    }
+
+    private void letGo(long nowMs) {
+        for (Resolution each : Resolution.values()) {
+            change("delete from " + each.table() + " where at_ms < ?", nowMs - each.keptMs());
+        }
+    }
+
+    private void change(String sql, Object... values) {
+        try {
+            boolean unused = database.update(sql, values);
+        } catch (SQLException e) {
+            throw H2Database.failed(e);
+        }
+    }
+
+    /** What was measured from a time on, in so many steps. */
+    Timeline read(Resolution resolution, long fromMs, long stepMs, int steps) {
+        TimelineBuilder timeline = new TimelineBuilder(fromMs, stepMs, steps);
+        Map<Long, List<Optional<Series>>> layouts = new HashMap<>();
+        database.each(
+                "select at_ms, numbers, layout, series from "
+                        + resolution.table()
+                        + " join layout on id = layout where at_ms >= ? and at_ms < ?",
+                row -> add(timeline, row, layouts),
+                fromMs,
+                fromMs + steps * stepMs);
+        return timeline.build();
+    }
+
+    private static void add(
+            TimelineBuilder timeline, ResultSet row, Map<Long, List<Optional<Series>>> layouts)
+            throws SQLException {
+        long id = row.getLong("layout");
+        if (!layouts.containsKey(id)) {
+            layouts.put(
+                    id,
+                    Stream.of(row.getString("series").split("\n", -1)).map(Series::parse).toList());
+        }
+        long atMs = row.getLong("at_ms");
+        ByteBuffer numbers = ByteBuffer.wrap(row.getBytes("numbers"));
+        for (Optional<Series> series : layouts.getOrDefault(id, List.of())) {
+            double value = numbers.getFloat();
+            if (series.isPresent() && !Double.isNaN(value)) {
+                timeline.add(atMs, series.get(), value);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        database.close();
+    }
+}

@@ -1,0 +1,79 @@
+package io.waystation.management.metrics;
+
+import io.waystation.management.connect.GroupReader;
+import io.waystation.management.connect.Replica;
+import io.waystation.management.connect.ReplicaFacts;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Takes the values of all series from what replicas say of themselves. One thread. */
+public final class Measurements {
+
+    private static final double PERCENT = 100;
+
+    private final Map<String, LogEnd> ends = new HashMap<>();
+
+    /** Where a group's log ended at a time. */
+    private record LogEnd(long atMs, long position) {}
+
+    /**
+     * @param atMs when they were asked
+     * @param said of the replicas of each group
+     */
+    public Map<Series, Double> take(long atMs, Map<String, List<ReplicaFacts>> said) {
+        Map<Series, Double> values = new HashMap<>();
+        said.forEach((group, replicas) -> addGroup(values, group, replicas));
+        said.forEach((group, replicas) -> addGrowth(values, group, replicas, atMs));
+        return values;
+    }
+
+    private static void addGroup(
+            Map<Series, Double> values, String group, List<ReplicaFacts> replicas) {
+        ReplicaFacts master = GroupReader.newest(replicas);
+        for (ReplicaFacts replica : replicas) {
+            if (replica.state() == Replica.State.SILENT) {
+                continue;
+            }
+            String node = replica.node();
+            values.merge(
+                    new Series(Measure.MESSAGES_IN, group), replica.first("putTps"), Double::sum);
+            values.merge(
+                    new Series(Measure.MESSAGES_OUT, group),
+                    replica.first("getTransferredTps"),
+                    Double::sum);
+            values.put(
+                    new Series(Measure.DISK, node), replica.first("commitLogDiskRatio") * PERCENT);
+            values.put(
+                    new Series(Measure.HEAP, node),
+                    replica.first("waystation.heapRatio") * PERCENT);
+            if (replica.state() == Replica.State.MASTER) {
+                values.put(
+                        new Series(Measure.LATENCY, group), replica.first("waystation.latencyMs"));
+            } else if (master.state() == Replica.State.MASTER) {
+                values.put(
+                        new Series(Measure.LAG, group + "@" + node),
+                        (double) Math.max(0, master.appended() - replica.appended()));
+            }
+        }
+    }
+
+    /** Not while it has no master, nor when the log of a new one ends earlier. */
+    private void addGrowth(
+            Map<Series, Double> values, String group, List<ReplicaFacts> replicas, long atMs) {
+        ReplicaFacts master = GroupReader.newest(replicas);
+        if (master.state() != Replica.State.MASTER) {
+            return;
+        }
+        LogEnd now = new LogEnd(atMs, master.appended());
+        LogEnd before = ends.put(group, now);
+        if (before != null && before.atMs < atMs && before.position <= now.position) {
+            double seconds = (atMs - before.atMs) / (double) TimeUnit.SECONDS.toMillis(1);
+            values.put(
+                    new Series(Measure.BYTES_IN, group),
+                    (now.position - before.position) / seconds);
+        }
+    }
+}

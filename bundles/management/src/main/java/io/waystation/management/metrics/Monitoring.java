@@ -1,0 +1,174 @@
+package io.waystation.management.metrics;
+
+import io.waystation.management.alert.Alarm;
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.Replica;
+import io.waystation.management.connect.ReplicaFacts;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * This node's metrics and readiness. Both come from the latest sample, so a request neither loads
+ * the brokers nor waits for a failed one. Callers check permissions. Thread-safe.
+ */
+public final class Monitoring {
+    private static final long SAMPLE_AGE_MS_MAX = 60_000;
+
+    /**
+     * What the sampler found.
+     *
+     * @param replicas the responses of each group's replicas
+     * @param backlogs messages left, by consumer group
+     * @param unmeasuredGroups consumer groups whose backlog was not requested
+     */
+    public record Sample(
+            long timeMs,
+            List<BrokerGroup> groups,
+            Map<String, List<ReplicaFacts>> replicas,
+            Map<Series, Double> backlogs,
+            int unmeasuredGroups,
+            List<Alarm> alarms) {}
+
+    private final String node;
+    private final BooleanSupplier areRolesRunning;
+    private final InstantSource clock;
+    private volatile Sample latest = new Sample(0, List.of(), Map.of(), Map.of(), 0, List.of());
+
+    /** Created by the first scrape: a node that nobody monitors does not load Micrometer. */
+    private @Nullable MetricsRegistry registry;
+
+    public Monitoring(String node, BooleanSupplier areRolesRunning, InstantSource clock) {
+        this.node = node;
+        this.areRolesRunning = areRolesRunning;
+        this.clock = clock;
+    }
+
+    public void update(Sample sample) {
+        latest = sample;
+    }
+
+    /** Returns why the node is not ready, without naming nodes or groups; empty if it is ready. */
+    public Optional<String> notReadyReason() {
+        Sample sample = latest;
+        if (!areRolesRunning.getAsBoolean()) {
+            return Optional.of("A role of this node is not running");
+        }
+        if (clock.millis() - sample.timeMs() > SAMPLE_AGE_MS_MAX || sample.groups().isEmpty()) {
+            return Optional.of("No broker group is known to be reachable");
+        }
+        for (BrokerGroup group : sample.groups()) {
+            // Without a controller, a replica that does not respond is not even known by name.
+            boolean mayBeOwn =
+                    group.members().contains(node)
+                            || (group.members().isEmpty() && sample.groups().size() == 1);
+            if (mayBeOwn && !hasMaster(group)) {
+                return Optional.of("A broker group of this node has no master");
+            }
+            if (ownReplica(group).filter(replica -> !isInSync(replica)).isPresent()) {
+                return Optional.of("A replica of this node is not in sync");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns all metrics in the Prometheus text format 0.0.4. */
+    public synchronized String scrape() {
+        if (registry == null) {
+            registry = new MetricsRegistry(this::values);
+        }
+        return registry.scrape();
+    }
+
+    private MetricValues values() {
+        Sample sample = latest;
+        MetricValues values = new MetricValues();
+        values.set(Metric.READY, notReadyReason().isEmpty() ? 1 : 0);
+        values.set(Metric.SAMPLE_TIMESTAMP_SECONDS, sample.timeMs() / 1e3);
+        values.set(Metric.CONSUMER_GROUPS_UNMEASURED, sample.unmeasuredGroups());
+        for (Alarm.Kind kind : Alarm.Kind.values()) {
+            values.set(
+                    Metric.ALARMS,
+                    kind.name(),
+                    (double)
+                            sample.alarms().stream().filter(alarm -> alarm.kind() == kind).count());
+        }
+        sample.backlogs()
+                .forEach(
+                        (series, lag) ->
+                                values.set(Metric.CONSUMER_LAG_MESSAGES, series.of(), lag));
+        sample.groups().forEach(group -> addGroup(values, group));
+        sample.replicas()
+                .forEach(
+                        (group, replicas) ->
+                                replicas.stream()
+                                        .filter(facts -> facts.node().equals(node))
+                                        .forEach(facts -> addTraffic(values, group, facts)));
+        return values;
+    }
+
+    private void addGroup(MetricValues values, BrokerGroup group) {
+        String name = group.name();
+        values.set(Metric.GROUP_HAS_MASTER, name, hasMaster(group) ? 1 : 0);
+        values.set(Metric.GROUP_REPLICAS, name, group.members().size());
+        values.set(
+                Metric.GROUP_IN_SYNC_REPLICAS,
+                name,
+                (double) group.replicas().stream().filter(Monitoring::isInSync).count());
+        ownReplica(group)
+                .ifPresent(
+                        replica -> {
+                            values.set(
+                                    Metric.REPLICA_MASTER,
+                                    name,
+                                    replica.state() == Replica.State.MASTER ? 1 : 0);
+                            values.set(Metric.REPLICA_IN_SYNC, name, isInSync(replica) ? 1 : 0);
+                            if (replica.lagBytes() >= 0) {
+                                values.set(
+                                        Metric.REPLICATION_LAG_BYTES,
+                                        name,
+                                        (double) replica.lagBytes());
+                            }
+                        });
+    }
+
+    private static void addTraffic(MetricValues values, String group, ReplicaFacts facts) {
+        values.set(Metric.MESSAGES_IN_TOTAL, group, facts.first("msgPutTotalTodayNow"));
+        values.set(Metric.MESSAGES_OUT_TOTAL, group, facts.first("msgGetTotalTodayNow"));
+        values.set(Metric.SEND_QUEUE_BYTES, group, facts.first("waitingSendBytes"));
+        values.set(Metric.DISK_USED_RATIO, group, facts.first("commitLogDiskRatio"));
+        // A replica reports 0 until it knows the term, which would look like a counter reset.
+        if (facts.term().number() > 0) {
+            values.set(Metric.ELECTIONS_TOTAL, group, (double) facts.term().number());
+        }
+        String latencies = facts.facts().get("waystation.sendLatencyUs");
+        if (latencies != null) {
+            values.setHistogram(Metric.SEND_LATENCY_SECONDS, group, latencies);
+        }
+    }
+
+    private Optional<Replica> ownReplica(BrokerGroup group) {
+        return group.replicas().stream().filter(replica -> replica.node().equals(node)).findFirst();
+    }
+
+    private static boolean hasMaster(BrokerGroup group) {
+        return group.replicas().stream()
+                .anyMatch(replica -> replica.state() == Replica.State.MASTER);
+    }
+
+    private static boolean isInSync(Replica replica) {
+        return replica.state() == Replica.State.MASTER
+                || (replica.state() == Replica.State.SLAVE && replica.inSync());
+    }
+
+    public synchronized void close() {
+        if (registry != null) {
+            registry.close();
+        }
+    }
+}

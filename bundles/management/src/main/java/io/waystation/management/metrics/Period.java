@@ -1,0 +1,32 @@
+package io.waystation.management.metrics;
+
+import java.util.concurrent.TimeUnit;
+
+/** How far back a chart goes; it has some hundred steps, as many as can be told apart. */
+public enum Period {
+    HOUR(Resolution.FINE, TimeUnit.HOURS.toMillis(1), TimeUnit.SECONDS.toMillis(10)),
+    DAY(Resolution.FINE, TimeUnit.DAYS.toMillis(1), TimeUnit.MINUTES.toMillis(2)),
+    MONTH(Resolution.COARSE, TimeUnit.DAYS.toMillis(30), TimeUnit.HOURS.toMillis(1));
+
+    private final Resolution resolution;
+    private final long lengthMs;
+    private final long stepMs;
+
+    Period(Resolution resolution, long lengthMs, long stepMs) {
+        this.resolution = resolution;
+        this.lengthMs = lengthMs;
+        this.stepMs = stepMs;
+    }
+
+    Resolution resolution() {
+        return resolution;
+    }
+
+    long stepMs() {
+        return stepMs;
+    }
+
+    int steps() {
+        return (int) (lengthMs / stepMs);
+    }
+}

@@ -1,0 +1,61 @@
+package io.waystation.management.plugin;
+
+import io.waystation.management.plugin.PluginPanel.Part;
+import io.waystation.management.plugin.PluginPanel.Table;
+import io.waystation.management.plugin.PluginPanel.Text;
+import io.waystation.spi.console.ConsolePanel;
+import io.waystation.spi.console.PanelPart;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** As much of a panel's parts as is shown, in whole rows. One thread. */
+final class PanelSnapshot {
+
+    private final List<Part> parts = new ArrayList<>();
+    private long rowsLeft = ConsolePanel.ROWS_MAX;
+    private long charactersLeft = ConsolePanel.CHARACTERS_MAX;
+
+    private PanelSnapshot() {}
+
+    /** Asks the panel. */
+    static PluginPanel of(String plugin, ConsolePanel panel) throws Exception {
+        String title = Objects.requireNonNull(panel.title(), "title");
+        PanelSnapshot copy = new PanelSnapshot();
+        for (PanelPart part : panel.parts()) {
+            copy.add(part);
+            if (copy.isFull()) {
+                break;
+            }
+        }
+        return new PluginPanel(plugin, title, List.copyOf(copy.parts), copy.isFull(), "");
+    }
+
+    private void add(PanelPart part) {
+        switch (part) {
+            case PanelPart.Paragraph(String text) -> {
+                if (fits(List.of(text))) {
+                    parts.add(new Text(text));
+                }
+            }
+            case PanelPart.Table(List<String> header, List<List<String>> rows) -> {
+                if (fits(header)) {
+                    parts.add(new Table(header, rows.stream().takeWhile(this::fits).toList()));
+                }
+            }
+        }
+    }
+
+    /** After the first row that does not fit none does. */
+    private boolean fits(List<String> row) {
+        rowsLeft--;
+        // An empty cell is not free: a row may have any number of them.
+        row.forEach(text -> charactersLeft -= Math.max(1, text.length()));
+        return !isFull();
+    }
+
+    private boolean isFull() {
+        return rowsLeft < 0 || charactersLeft < 0;
+    }
+}

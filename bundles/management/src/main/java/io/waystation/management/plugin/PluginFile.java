@@ -1,0 +1,83 @@
+package io.waystation.management.plugin;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.jar.Attributes;
+import java.util.jar.JarInputStream;
+import java.util.jar.Manifest;
+import java.util.regex.Pattern;
+
+/**
+ * A jar that somebody wants to install, looked at before it is.
+ *
+ * @param symbolicName of the bundle
+ * @param sha256 hexadecimal, to be compared with what its maker says
+ */
+public record PluginFile(String symbolicName, String version, String imports, String sha256) {
+
+    /** Larger ones are refused. */
+    public static final int BYTES_MAX = 64 << 20;
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,200}");
+
+    /**
+     * Reads its manifest.
+     *
+     * @throws ManagementException INVALID when it is no OSGi bundle
+     */
+    public static PluginFile read(byte[] jar) {
+        if (jar.length > BYTES_MAX) {
+            throw new ManagementException(Reason.INVALID, "A plugin has at most 64 MiB");
+        }
+        Attributes manifest = manifest(jar).getMainAttributes();
+        String declared = manifest.getValue("Bundle-SymbolicName");
+        if (declared == null) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "It is no OSGi bundle: its manifest has no Bundle-SymbolicName");
+        }
+        String name = declared.split(";", -1)[0].strip();
+        if (!NAME.matcher(name).matches() || manifest.getValue("Fragment-Host") != null) {
+            throw new ManagementException(Reason.INVALID, "It is no plugin: " + name);
+        }
+        return new PluginFile(
+                name,
+                text(manifest.getValue("Bundle-Version")),
+                text(manifest.getValue("Import-Package")),
+                sha256(jar));
+    }
+
+    private static Manifest manifest(byte[] jar) {
+        try (JarInputStream in = new JarInputStream(new ByteArrayInputStream(jar))) {
+            Manifest manifest = in.getManifest();
+            if (manifest == null) {
+                throw new ManagementException(
+                        Reason.INVALID, "It is no jar, or its manifest is not its first entry");
+            }
+            return manifest;
+        } catch (IOException e) {
+            throw new ManagementException(
+                    Reason.INVALID, "It cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    private static String text(@Nullable String value) {
+        return value == null ? "" : value;
+    }
+
+    public static String sha256(byte[] bytes) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.waystation.management.quarantine;
+
+import io.waystation.client.ReceivedMessage;
+import io.waystation.client.WaystationException;
+import io.waystation.management.messaging.BodyText;
+import io.waystation.spi.replication.KeptMessage;
+import io.waystation.wire.message.StoredMessage;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A message of a tail in quarantine.
+ *
+ * @param number its place among the messages of the tail, from 0
+ * @param kind {@code SENT}, {@code DELAYED}, {@code HALF} or {@code DELIVERED}, which is what the
+ *     broker wrote when a delayed message was due or a transaction committed
+ * @param offset that it had in its queue: another message may have it now
+ * @param term of the master that stored it
+ * @param id what its sender gave it
+ * @param tag empty: none
+ * @param flag the user's
+ * @param bornAt when it was sent, by the sender's clock, ISO 8601
+ * @param storedAt when that master stored it, ISO 8601
+ * @param properties all of them
+ * @param body base64
+ * @param isCompressed whether the body is still compressed: by something other than zlib
+ */
+public record QuarantinedMessage(
+        long number,
+        String kind,
+        String topic,
+        int queue,
+        long offset,
+        String term,
+        String id,
+        String tag,
+        List<String> keys,
+        int flag,
+        String bornAt,
+        String storedAt,
+        Map<String, String> properties,
+        String body,
+        boolean isCompressed) {
+
+    static QuarantinedMessage of(long number, KeptMessage kept) {
+        StoredMessage stored = new StoredMessage().wrap(kept.message(), 0);
+        ReceivedMessage message = ReceivedMessage.of(stored);
+        String tag = message.tag();
+        byte[] body;
+        boolean isCompressed = false;
+        try {
+            body = message.body();
+        } catch (WaystationException unknownToUs) {
+            body = bytes(stored.body());
+            isCompressed = true;
+        }
+        return new QuarantinedMessage(
+                number,
+                kept.kind().name(),
+                stored.topic(),
+                stored.queueId(),
+                stored.queueOffset(),
+                kept.term().toString(),
+                message.id(),
+                tag == null ? "" : tag,
+                message.keys(),
+                stored.flag(),
+                Instant.ofEpochMilli(message.bornAtMs()).toString(),
+                Instant.ofEpochMilli(message.storedAtMs()).toString(),
+                message.properties(),
+                Base64.getEncoder().encodeToString(body),
+                isCompressed);
+    }
+
+    /** The body for people. */
+    public BodyText bodyText() {
+        return BodyText.of(Base64.getDecoder().decode(body));
+    }
+
+    private static byte[] bytes(ByteBuffer body) {
+        byte[] bytes = new byte[body.remaining()];
+        body.get(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,156 @@
+package io.waystation.management.quarantine;
+
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.connect.Cluster;
+import io.waystation.management.service.Operator;
+import io.waystation.management.state.LocalBroker;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.replication.GroupQuarantines;
+import io.waystation.spi.replication.KeptMessage;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * What the replicas of this node had to cut off their logs, for one operator. Messages are named by
+ * their number in the tail, and dealt with some at a time: each call says where the next begins.
+ * Any thread.
+ */
+public final class Quarantines {
+    private static final int EXPORTED_BYTES_MAX = 4 << 20;
+
+    private final Operator operator;
+    private final Cluster cluster;
+    private final LocalBroker broker;
+
+    public Quarantines(Operator operator, Cluster cluster, LocalBroker broker) {
+        this.operator = operator;
+        this.cluster = cluster;
+        this.broker = broker;
+    }
+
+    public List<QuarantinedTail> list() {
+        return operator.read(
+                Action.SEE_QUARANTINE,
+                () -> ask(service -> service.list().stream().map(QuarantinedTail::of).toList()));
+    }
+
+    /**
+     * Messages of a tail.
+     *
+     * @param from number of the first
+     * @throws ManagementException NOT_FOUND when there is no such tail
+     */
+    public QuarantinedMessages messages(String id, long from) {
+        return operator.answer(Action.EXPORT_QUARANTINE, change(id, from), () -> read(id, from));
+    }
+
+    private QuarantinedMessages read(String id, long from) {
+        List<QuarantinedMessage> messages = new ArrayList<>();
+        QuarantineScan reading =
+                new QuarantineScan(from) {
+                    private long bytes;
+
+                    @Override
+                    boolean isEnough() {
+                        return bytes >= EXPORTED_BYTES_MAX;
+                    }
+
+                    @Override
+                    void take(long number, KeptMessage message) {
+                        bytes += message.message().remaining();
+                        messages.add(QuarantinedMessage.of(number, message));
+                    }
+                };
+        return new QuarantinedMessages(walk(id, reading), messages);
+    }
+
+    /**
+     * Has messages of a tail stored again by the master that their broker group has now, as new
+     * messages: those that were sent and stood in their queues. One that is stored already, by the
+     * id that its sender gave it, is not stored again.
+     *
+     * @param from number of the first
+     * @param isPreview only say what would be done
+     * @throws ManagementException NOT_FOUND when there is no such tail, FAILED when a message could
+     *     not be stored: the same call again goes on there
+     */
+    public Republished republish(String id, long from, boolean isPreview) {
+        return isPreview
+                ? operator.preview(Action.REPUBLISH_QUARANTINE, () -> sendAgain(id, from, true))
+                : operator.answer(
+                        Action.REPUBLISH_QUARANTINE,
+                        change(id, from),
+                        () -> sendAgain(id, from, false));
+    }
+
+    /**
+     * The same with all messages of a tail.
+     *
+     * @param progress hears what has become of them so far, and answers whether to go on
+     */
+    public void republish(String id, boolean isPreview, Predicate<Republished> progress) {
+        Republished soFar = republish(id, 0, isPreview);
+        while (progress.test(soFar) && soFar.next() >= 0) {
+            soFar = soFar.and(republish(id, soFar.next(), isPreview));
+        }
+    }
+
+    private Republished sendAgain(String id, long from, boolean isPreview) {
+        String group = group(id);
+        Republishing republishing =
+                new Republishing(
+                        new Republishing.From(id, group, from), cluster.admin(), isPreview);
+        long next = walk(id, republishing);
+        return new Republished(next, republishing.counts());
+    }
+
+    private String group(String id) {
+        return ask(service -> service.group(id)).orElseThrow(() -> unknown(id)).value();
+    }
+
+    /**
+     * Deletes a tail for good.
+     *
+     * @throws ManagementException NOT_FOUND when there is no such tail
+     */
+    public void remove(String id) {
+        operator.change(
+                Action.REMOVE_QUARANTINE,
+                new Change(id, "", ""),
+                () -> {
+                    if (!ask(service -> service.remove(id))) {
+                        throw unknown(id);
+                    }
+                });
+    }
+
+    private static Change change(String id, long from) {
+        return new Change(id, "", "from message " + from);
+    }
+
+    private long walk(String id, QuarantineScan walk) {
+        if (!ask(service -> service.read(id, walk))) {
+            throw unknown(id);
+        }
+        return walk.next();
+    }
+
+    private <T> T ask(Function<GroupQuarantines, T> question) {
+        try {
+            return question.apply(broker.service(GroupQuarantines.class));
+        } catch (WaystationException e) {
+            throw new ManagementException(Reason.FAILED, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static ManagementException unknown(String id) {
+        return new ManagementException(
+                Reason.NOT_FOUND, "There is nothing in this node's quarantine with the id " + id);
+    }
+}

@@ -1,0 +1,56 @@
+package io.waystation.management.quarantine;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * What became of some messages of a tail in quarantine.
+ *
+ * @param next number of the first of which nothing is said; -1: there are no more
+ */
+public record Republished(long next, List<Count> counts) {
+
+    /** What became of a message, or would; as text for people. */
+    public enum Result {
+        STORED("stored"),
+        STORED_ALREADY("stored already"),
+        TO_BE_STORED("to be stored"),
+        OF_THE_SYSTEM("left out: topic of the system"),
+        DELAYED("left out: delayed"),
+        OF_A_TRANSACTION("left out: of a transaction"),
+        DELIVERED("left out: was delayed, or of a transaction"),
+        WITHOUT_TOPIC("left out: its topic does not exist");
+
+        private final String text;
+
+        Result(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
+    /** Messages of a topic that went the same way. */
+    public record Count(String topic, Result result, long messages) {}
+
+    /** This, and what became of those that follow. */
+    Republished and(Republished later) {
+        Map<Count, Long> sums = new LinkedHashMap<>();
+        Stream.concat(counts.stream(), later.counts.stream())
+                .forEach(
+                        count ->
+                                sums.merge(
+                                        new Count(count.topic(), count.result(), 0),
+                                        count.messages(),
+                                        Long::sum));
+        List<Count> all = new ArrayList<>();
+        sums.forEach((kind, sum) -> all.add(new Count(kind.topic(), kind.result(), sum)));
+        return new Republished(later.next, all);
+    }
+}

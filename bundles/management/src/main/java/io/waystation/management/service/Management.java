@@ -1,0 +1,422 @@
+package io.waystation.management.service;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.acl.NodeAccess;
+import io.waystation.management.alert.AlarmBoard;
+import io.waystation.management.alert.AlarmReceiver;
+import io.waystation.management.alert.Certificates;
+import io.waystation.management.alert.Notifier;
+import io.waystation.management.auth.Account;
+import io.waystation.management.auth.Accounts;
+import io.waystation.management.auth.ActionGuard;
+import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.auth.ApiToken;
+import io.waystation.management.auth.ApiTokenStore;
+import io.waystation.management.auth.Passwords;
+import io.waystation.management.auth.ResumeToken;
+import io.waystation.management.auth.Session;
+import io.waystation.management.auth.SessionRegistry;
+import io.waystation.management.backup.BackupRuns;
+import io.waystation.management.backup.RestoreOrder;
+import io.waystation.management.cluster.Nodes;
+import io.waystation.management.cluster.RestartCoordinator;
+import io.waystation.management.config.NodeNetworks;
+import io.waystation.management.connect.Cluster;
+import io.waystation.management.connect.GroupReader;
+import io.waystation.management.metrics.HistoryStore;
+import io.waystation.management.metrics.Monitoring;
+import io.waystation.management.plugin.PluginPanels;
+import io.waystation.management.setup.FormerStandaloneGroup;
+import io.waystation.management.state.Controller;
+import io.waystation.management.state.LocalBroker;
+import io.waystation.management.state.SecretFile;
+import io.waystation.spi.cluster.ClusterUpgrade;
+import io.waystation.spi.console.ConsolePanel;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The service: signing in, and through {@link Operator} everything else. It is made when somebody
+ * first asks for it. Any thread.
+ */
+@Component(
+        service = Management.class,
+        configurationPid = "io.waystation.node",
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class Management {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Management.class);
+
+    private static final String SET_UP = "SET_UP";
+    private static final String SIGN_IN = "SIGN_IN";
+
+    /** Where the node's own user comes from when nobody has asked. */
+    private static final String AUTOMATIC = "automatic";
+
+    /** Of the node; DS turns {@code _} into {@code .}. */
+    public @interface Settings {
+        String node_id() default "node-1";
+
+        String node_zone() default "default";
+
+        String[] node_roles() default {};
+
+        String cluster_name() default "DefaultCluster";
+
+        /** Absolute path of the node's data. */
+        String data_folder();
+
+        /** Of the cluster, {@code id@host:port}; empty = this node is alone. */
+        String[] cluster_nodes() default {};
+
+        /** Of the cluster; empty = the one of this node. */
+        String[] nameserver_list() default {};
+    }
+
+    private final Settings settings;
+    private final ConsoleSynchronizer shared;
+    private final Accounts accounts;
+    private final SessionRegistry sessions;
+    private final ActionGuard gate;
+    private final Cluster cluster;
+    private final BackupRuns backups;
+    private final HistoryStore history;
+    private final Sampler sampler;
+    private final SecretFile setupCode;
+    private final SecretFile localKey;
+    private final ResumeToken ticket;
+    private final Operator.Parts parts;
+    private volatile OptionalLong certificateUntilMs = OptionalLong.empty();
+
+    @Activate
+    public Management(
+            Settings settings,
+            BundleContext context,
+            @Reference NodeTransport transport,
+            @Reference ClusterUpgrade upgrade,
+            @Reference RestartCoordinator restarts,
+            @Reference NodeAccess access,
+            @Reference NodeNetworks networks) {
+        this.settings = settings;
+        Path data = Path.of(settings.data_folder());
+        InstantSource clock = InstantSource.system();
+        Controller controller = new Controller(context);
+        shared =
+                new ConsoleSynchronizer(
+                        data.resolve("management"),
+                        settings.cluster_nodes().length,
+                        controller,
+                        transport);
+        accounts = new Accounts(shared.keyValues(), new Passwords(Passwords.ROUNDS), clock);
+        sessions = new SessionRegistry(clock);
+        gate = new ActionGuard(shared.audit(), accounts, sessions, clock);
+        access.follow(shared.keyValues()::now);
+        cluster = new Cluster(() -> nameServers(settings, context), access::own);
+        backups = new BackupRuns(new LocalBroker(context), gate, shared.keyValues(), clock);
+        RestoreOrder.lookBack(data, backups::restored);
+        FormerStandaloneGroup.putAside(data, settings.cluster_nodes().length == 0);
+        history = HistoryStore.open(data.resolve("management"));
+        AlarmBoard alarms = new AlarmBoard();
+        setupCode = new SecretFile(data, SecretFile.SETUP_CODE);
+        localKey = new SecretFile(data, SecretFile.LOCAL_KEY);
+        boolean unused = localKey.take();
+        localKey.make();
+        ticket = new ResumeToken(data, clock);
+        parts =
+                new Operator.Parts(
+                        self(settings, context),
+                        restarts,
+                        upgrade,
+                        gate,
+                        sessions,
+                        ticket,
+                        cluster,
+                        accounts,
+                        shared.keyValues(),
+                        access,
+                        networks,
+                        shared.audit(),
+                        backups,
+                        history,
+                        alarms,
+                        new Monitoring(
+                                settings.node_id(),
+                                () -> areRolesRunning(settings, context),
+                                clock),
+                        new PluginPanels(context, ConsolePanel.ANSWER_MS_MAX),
+                        context,
+                        data);
+        if (needsSetUp()) {
+            setupCode.make();
+        }
+        sampler =
+                new Sampler(
+                        cluster,
+                        new GroupReader(cluster, controller),
+                        history,
+                        alarms,
+                        shared.keyValues(),
+                        notifiers(),
+                        new MasterRebalancer(
+                                shared.keyValues(),
+                                shared::isFirst,
+                                this::spreadMasters,
+                                Thread::startVirtualThread),
+                        parts.monitoring(),
+                        clock);
+        sampler.start();
+        shared.follow(
+                () -> {
+                    endSetUp();
+                    certificateUntilMs.ifPresent(
+                            untilMs -> Certificates.note(shared.keyValues(), nodeId(), untilMs));
+                });
+    }
+
+    /**
+     * Tells until when browsers take the certificate of this node's console.
+     *
+     * @param untilMs ms since 1970; 0: it has none
+     */
+    public void certificateUntil(long untilMs) {
+        certificateUntilMs = OptionalLong.of(untilMs);
+    }
+
+    /** Once there is an account, made at whichever node, the code is worth nothing. */
+    private void endSetUp() {
+        if (!needsSetUp()) {
+            boolean unused = setupCode.take();
+        }
+    }
+
+    private void spreadMasters() {
+        Operator itself = new Operator(sessions.beginLocal(AUTOMATIC), parts);
+        try {
+            itself.nodes()
+                    .balance(
+                            planned -> {
+                                if (!planned.isPossible()) {
+                                    LOG.warn("{}; it is tried again", planned.obstacle());
+                                }
+                            });
+        } finally {
+            itself.signOut();
+        }
+    }
+
+    private List<Notifier> notifiers() {
+        return AlarmReceiver.KINDS.stream()
+                .map(
+                        kind ->
+                                new Notifier(
+                                        settings.node_id(),
+                                        () -> kind.apply(shared.keyValues().now()),
+                                        shared::isFirst))
+                .toList();
+    }
+
+    private static Nodes.Self self(Settings settings, BundleContext context) {
+        return new Nodes.Self(
+                settings.node_id(),
+                settings.node_zone(),
+                List.of(settings.node_roles()),
+                context.getBundle().getVersion().toString(),
+                () -> addresses(settings.node_id(), context));
+    }
+
+    /** Of all nodes that this one knows now, by id. */
+    private static Map<String, String> addresses(String self, BundleContext context) {
+        ServiceReference<NodeTransport> reference =
+                context.getServiceReference(NodeTransport.class);
+        NodeTransport transport = reference == null ? null : context.getService(reference);
+        if (reference == null || transport == null) {
+            return Map.of(self, "");
+        }
+        try {
+            Map<String, String> addresses = new TreeMap<>();
+            transport.nodes().forEach(node -> addresses.put(node.value(), transport.address(node)));
+            return addresses;
+        } finally {
+            context.ungetService(reference);
+        }
+    }
+
+    private static String nameServers(Settings settings, BundleContext context) {
+        if (settings.nameserver_list().length > 0) {
+            return String.join(";", settings.nameserver_list());
+        }
+        return services(context, "nameserver").stream()
+                .map(reference -> String.valueOf(reference.getProperty("waystation.endpoint")))
+                .findFirst()
+                .orElse("");
+    }
+
+    private static boolean areRolesRunning(Settings settings, BundleContext context) {
+        return Stream.of(settings.node_roles())
+                .noneMatch(role -> services(context, role).isEmpty());
+    }
+
+    /** A role registers such a service for as long as it is ready. */
+    private static List<ServiceReference<?>> services(BundleContext context, String role) {
+        try {
+            ServiceReference<?>[] found =
+                    context.getAllServiceReferences(null, "(waystation.role=" + role + ")");
+            return found == null ? List.of() : List.of(found);
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns this node's metrics and readiness, without a permission check. */
+    public Monitoring monitoring() {
+        return parts.monitoring();
+    }
+
+    /**
+     * Returns an operator for one request with an API token.
+     *
+     * @param from the client's address
+     * @throws ManagementException NOT_SIGNED_IN if the token is unknown or revoked
+     */
+    public Operator authenticate(String secret, String from) {
+        Optional<ApiToken> token = new ApiTokenStore(shared.keyValues()).find(secret);
+        if (token.isEmpty()) {
+            throw new ManagementException(
+                    Reason.NOT_SIGNED_IN, "The API token is unknown or revoked");
+        }
+        return new Operator(Session.ofToken(token.get(), from, System.currentTimeMillis()), parts);
+    }
+
+    /** Whether there is no account yet, so that the first one can be made with the set-up code. */
+    public boolean needsSetUp() {
+        return accounts.isEmpty();
+    }
+
+    /**
+     * Makes the first account, an administrator, and signs in.
+     *
+     * @param from the address from which it comes
+     */
+    public Operator setUp(String code, String name, String password, String from) {
+        if (!needsSetUp()) {
+            throw new ManagementException(Reason.CONFLICT, "There are accounts already: sign in");
+        }
+        if (!setupCode.isRight(code)) {
+            gate.record(name, from, SET_UP, new Change("", "", ""), "WRONG_SECRET");
+            throw new ManagementException(
+                    Reason.WRONG_SECRET,
+                    "That is not the code: 'waystation setup-code' on the node shows it");
+        }
+        Account account = accounts.addFirst(name, password);
+        endSetUp();
+        gate.record(account.name(), from, SET_UP, new Change(account.name(), "", ""), "done");
+        return operator(account, from);
+    }
+
+    /**
+     * Signs in.
+     *
+     * @param from the address from which it comes
+     * @throws ManagementException WRONG_SECRET or LOCKED, or CONFLICT before there is any account
+     */
+    public Operator signIn(String name, String password, String from) {
+        if (needsSetUp()) {
+            throw new ManagementException(
+                    Reason.CONFLICT,
+                    "This node has no accounts yet: open its console in a browser and make the"
+                            + " first one, with the code that 'waystation setup-code' shows on the"
+                            + " node");
+        }
+        try {
+            Account account = accounts.signIn(name, password);
+            gate.record(account.name(), from, SIGN_IN, new Change("", "", ""), "done");
+            return operator(account, from);
+        } catch (ManagementException e) {
+            gate.record(name, from, SIGN_IN, new Change("", "", ""), e.reason().name());
+            throw e;
+        }
+    }
+
+    /**
+     * Signs in the node's own user, as an operator.
+     *
+     * @param key that only he can read, from the file {@code local-key} in the node's data
+     * @param from the address from which it comes
+     * @throws ManagementException WRONG_SECRET
+     */
+    public Operator signInLocally(String key, String from) {
+        boolean isRight = localKey.isRight(key);
+        String result = isRight ? "done" : Reason.WRONG_SECRET.name();
+        gate.record(Session.LOCAL_USER, from, SIGN_IN, new Change("", "", ""), result);
+        if (!isRight) {
+            throw new ManagementException(Reason.WRONG_SECRET, "That is not this node's local key");
+        }
+        return new Operator(sessions.beginLocal(from), parts);
+    }
+
+    /**
+     * Lets somebody in again who had this node restart.
+     *
+     * @param secret that {@link Operator#returnTicket} gave
+     * @param from the address from which it comes
+     * @return empty when that does not count any more
+     */
+    public Optional<Operator> comeBack(String secret, String from) {
+        return ticket.redeem(secret, accounts::find)
+                .map(
+                        account -> {
+                            Change change = new Change("", "", "after a restart");
+                            gate.record(account.name(), from, SIGN_IN, change, ActionGuard.DONE);
+                            return operator(account, from);
+                        });
+    }
+
+    private Operator operator(Account account, String from) {
+        return new Operator(sessions.begin(account, from), parts);
+    }
+
+    /** Name of this node. */
+    public String nodeId() {
+        return settings.node_id();
+    }
+
+    /** The zone in which this node stands. */
+    public String zone() {
+        return settings.node_zone();
+    }
+
+    public String clusterName() {
+        return settings.cluster_name();
+    }
+
+    @Deactivate
+    public void close() {
+        boolean unused = localKey.take();
+        backups.close();
+        cluster.close();
+        sampler.close();
+        parts.monitoring().close();
+        shared.close();
+        history.close();
+    }
+}

@@ -1,0 +1,372 @@
+package io.waystation.management.service;
+
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.Role;
+import io.waystation.management.acl.ClientUsers;
+import io.waystation.management.acl.NodeAccess;
+import io.waystation.management.alert.AlarmBoard;
+import io.waystation.management.alert.Alarms;
+import io.waystation.management.alert.ClusterSettings;
+import io.waystation.management.audit.AuditLog;
+import io.waystation.management.audit.AuditStore;
+import io.waystation.management.auth.Accounts;
+import io.waystation.management.auth.ActionGuard;
+import io.waystation.management.auth.ApiTokenStore;
+import io.waystation.management.auth.ApiTokens;
+import io.waystation.management.auth.ResumeToken;
+import io.waystation.management.auth.Session;
+import io.waystation.management.auth.SessionRegistry;
+import io.waystation.management.auth.Sessions;
+import io.waystation.management.auth.Users;
+import io.waystation.management.backup.BackupRuns;
+import io.waystation.management.backup.Backups;
+import io.waystation.management.cluster.BrokerGroups;
+import io.waystation.management.cluster.Nodes;
+import io.waystation.management.cluster.RestartCoordinator;
+import io.waystation.management.cluster.Voters;
+import io.waystation.management.cluster.Zones;
+import io.waystation.management.config.ClusterConfiguration;
+import io.waystation.management.config.NodeNetworks;
+import io.waystation.management.connect.Cluster;
+import io.waystation.management.connect.ClusterStatus;
+import io.waystation.management.connect.GroupReader;
+import io.waystation.management.connect.StatusReader;
+import io.waystation.management.jms.JmsManagement;
+import io.waystation.management.messaging.ConsumerGroups;
+import io.waystation.management.messaging.Messages;
+import io.waystation.management.messaging.Topics;
+import io.waystation.management.metrics.Diagnostics;
+import io.waystation.management.metrics.History;
+import io.waystation.management.metrics.HistoryStore;
+import io.waystation.management.metrics.Monitoring;
+import io.waystation.management.plugin.PluginPanels;
+import io.waystation.management.plugin.Plugins;
+import io.waystation.management.quarantine.Quarantines;
+import io.waystation.management.retention.RetentionActions;
+import io.waystation.management.setup.NodeSetup;
+import io.waystation.management.site.Sites;
+import io.waystation.management.state.Controller;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.management.state.LocalBroker;
+import io.waystation.management.state.LocalSettings;
+import io.waystation.management.upgrade.Upgrades;
+import io.waystation.spi.cluster.ClusterUpgrade;
+
+import org.osgi.framework.BundleContext;
+
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Somebody who is signed in, and everything that can be done. What is not allowed, or no longer, is
+ * refused by the call itself. Any thread.
+ */
+public final class Operator {
+
+    private final Session session;
+    private final ActionGuard gate;
+    private final Cluster cluster;
+    private final BrokerGroups brokerGroups;
+    private final Nodes nodes;
+    private final NodeSetup setup;
+    private final Voters voters;
+    private final Upgrades upgrades;
+    private final Diagnostics diagnosis;
+    private final ClusterConfiguration configuration;
+    private final Zones zones;
+    private final Backups backups;
+    private final History history;
+    private final Alarms alarms;
+    private final ClusterSettings settings;
+    private final Quarantines quarantines;
+    private final Sites sites;
+    private final Topics topics;
+    private final ConsumerGroups groups;
+    private final Messages messages;
+    private final Plugins plugins;
+    private final Users users;
+    private final ApiTokens apiTokens;
+    private final Monitoring monitoring;
+    private final ClientUsers clientUsers;
+    private final Sessions sessions;
+    private final SessionRegistry registry;
+    private final ResumeToken ticket;
+    private final Accounts accounts;
+    private final AuditLog audit;
+
+    Operator(Session session, Parts parts) {
+        this.session = session;
+        gate = parts.gate();
+        cluster = parts.cluster();
+        Controller controller = new Controller(parts.container());
+        GroupReader reader = new GroupReader(cluster, controller);
+        configuration = new ClusterConfiguration(this, controller, parts.self().id());
+        zones = new Zones(this, configuration, parts.networks());
+        Supplier<Set<String>> known = () -> parts.self().addresses().keySet();
+        brokerGroups = new BrokerGroups(this, reader, controller, configuration, known);
+        nodes =
+                new Nodes(
+                        this, reader, brokerGroups, configuration, parts.restarts(), parts.self());
+        setup =
+                new NodeSetup(
+                        this,
+                        controller,
+                        new LocalSettings(parts.container()),
+                        parts.self(),
+                        parts.data());
+        voters = new Voters(this, controller, configuration, known);
+        upgrades = new Upgrades(this, parts.upgrade());
+        diagnosis = new Diagnostics(this, parts.logFolder());
+        backups = new Backups(this, session, parts.backups(), parts.self(), parts.data());
+        history = new History(this, parts.history());
+        alarms = new Alarms(this, parts.alarms(), parts.shared());
+        settings = new ClusterSettings(this, parts.shared());
+        quarantines = new Quarantines(this, cluster, new LocalBroker(parts.container()));
+        sites = new Sites(this, parts.container());
+        topics = new Topics(this, cluster, reader);
+        groups = new ConsumerGroups(this, cluster);
+        messages = new Messages(this, cluster);
+        plugins = new Plugins(this, parts.container(), parts.pluginFolder(), parts.panels());
+        accounts = parts.accounts();
+        users = new Users(this, accounts);
+        apiTokens = new ApiTokens(this, new ApiTokenStore(parts.shared()));
+        monitoring = parts.monitoring();
+        clientUsers = new ClientUsers(this, parts.shared(), parts.access(), reader);
+        registry = parts.sessions();
+        ticket = parts.ticket();
+        sessions = new Sessions(this, session, gate, registry);
+        audit = new AuditLog(this, parts.audit());
+    }
+
+    /**
+     * What the service is made of.
+     *
+     * @param data folder of this node
+     */
+    record Parts(
+            Nodes.Self self,
+            RestartCoordinator restarts,
+            ClusterUpgrade upgrade,
+            ActionGuard gate,
+            SessionRegistry sessions,
+            ResumeToken ticket,
+            Cluster cluster,
+            Accounts accounts,
+            KeyValueCache shared,
+            NodeAccess access,
+            NodeNetworks networks,
+            AuditStore audit,
+            BackupRuns backups,
+            HistoryStore history,
+            AlarmBoard alarms,
+            Monitoring monitoring,
+            PluginPanels panels,
+            BundleContext container,
+            Path data) {
+
+        /** Of the node's own plugins. */
+        Path pluginFolder() {
+            return data.resolveSibling("plugins");
+        }
+
+        Path logFolder() {
+            return data.resolveSibling("log");
+        }
+    }
+
+    /** The account's name. */
+    public String name() {
+        return session.who();
+    }
+
+    /**
+     * The role that the account has now.
+     *
+     * @throws ManagementException NOT_SIGNED_IN when the session is over
+     */
+    public Role role() {
+        return gate.role(session);
+    }
+
+    /** Whether an action would be allowed now, to show or hide it. */
+    public boolean may(Action action) {
+        return gate.allows(session, action);
+    }
+
+    /** The cluster as it is now. */
+    public ClusterStatus status() {
+        return read(Action.SEE_CLUSTER, () -> StatusReader.read(cluster));
+    }
+
+    public BrokerGroups brokerGroups() {
+        return brokerGroups;
+    }
+
+    public Nodes nodes() {
+        return nodes;
+    }
+
+    public Zones zones() {
+        return zones;
+    }
+
+    /** Of this node. */
+    public NodeSetup setup() {
+        return setup;
+    }
+
+    public Voters voters() {
+        return voters;
+    }
+
+    public Upgrades upgrades() {
+        return upgrades;
+    }
+
+    public Diagnostics diagnosis() {
+        return diagnosis;
+    }
+
+    public ClusterConfiguration configuration() {
+        return configuration;
+    }
+
+    public Backups backups() {
+        return backups;
+    }
+
+    /** What was measured of the cluster. */
+    public History history() {
+        return history;
+    }
+
+    public RetentionActions retention() {
+        return new RetentionActions(this, cluster);
+    }
+
+    public Alarms alarms() {
+        return alarms;
+    }
+
+    /** Of all consoles. */
+    public ClusterSettings settings() {
+        return settings;
+    }
+
+    public Quarantines quarantines() {
+        return quarantines;
+    }
+
+    public Sites sites() {
+        return sites;
+    }
+
+    public Topics topics() {
+        return topics;
+    }
+
+    public ConsumerGroups groups() {
+        return groups;
+    }
+
+    public Messages messages() {
+        return messages;
+    }
+
+    public JmsManagement jms() {
+        return new JmsManagement(this, cluster);
+    }
+
+    public Plugins plugins() {
+        return plugins;
+    }
+
+    public ApiTokens apiTokens() {
+        return apiTokens;
+    }
+
+    /** Returns this node's metrics in the Prometheus text format. */
+    public String metrics() {
+        return read(Action.SEE_CLUSTER, monitoring::scrape);
+    }
+
+    public Users users() {
+        return users;
+    }
+
+    public ClientUsers clientUsers() {
+        return clientUsers;
+    }
+
+    public Sessions sessions() {
+        return sessions;
+    }
+
+    /** Changes one's own password. One's other sessions end; this one goes on. */
+    public void changePassword(String old, String password) {
+        change(
+                Action.CHANGE_PASSWORD,
+                new ActionGuard.Change(session.who(), "", ""),
+                () -> session.renew(accounts.changePassword(session.who(), old, password)));
+    }
+
+    /**
+     * For who is about to restart this node.
+     *
+     * @return a secret that signs them in again afterwards, once
+     * @throws ManagementException NOT_SIGNED_IN when this session is over
+     */
+    public String returnTicket() {
+        return ticket.issue(
+                gate.account(session)
+                        .orElseThrow(
+                                () ->
+                                        new ManagementException(
+                                                ManagementException.Reason.NOT_SIGNED_IN,
+                                                "This session is over: sign in")));
+    }
+
+    /** Ends this session. */
+    public void signOut() {
+        if (!session.isEnded()) {
+            registry.end(session);
+            gate.record(
+                    session.who(),
+                    session.from(),
+                    "SIGN_OUT",
+                    new ActionGuard.Change("", "", ""),
+                    ActionGuard.DONE);
+        }
+    }
+
+    public AuditLog audit() {
+        return audit;
+    }
+
+    public <T> T read(Action action, Supplier<T> work) {
+        return gate.read(session, action, work);
+    }
+
+    /** Works out what an action would do. */
+    public <T> T preview(Action action, Supplier<T> work) {
+        return gate.preview(session, action, work);
+    }
+
+    public void change(Action action, ActionGuard.Change change, Runnable work) {
+        boolean unused =
+                answer(
+                        action,
+                        change,
+                        () -> {
+                            work.run();
+                            return true;
+                        });
+    }
+
+    /** A change that has an answer. */
+    public <T> T answer(Action action, ActionGuard.Change change, Supplier<T> work) {
+        return gate.change(session, action, change, work);
+    }
+}

@@ -1,0 +1,203 @@
+package io.waystation.management.service;
+
+import io.waystation.client.Admin;
+import io.waystation.client.WaystationException;
+import io.waystation.management.ManagementException;
+import io.waystation.management.alert.Alarm;
+import io.waystation.management.alert.Alarm.Cause;
+import io.waystation.management.alert.Alarm.Kind;
+import io.waystation.management.alert.AlarmBoard;
+import io.waystation.management.alert.AlarmRules;
+import io.waystation.management.alert.Certificates;
+import io.waystation.management.alert.Notifier;
+import io.waystation.management.backup.LastBackups;
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.Cluster;
+import io.waystation.management.connect.ConsumerGroup;
+import io.waystation.management.connect.GroupReader;
+import io.waystation.management.connect.ReplicaFacts;
+import io.waystation.management.metrics.HistoryStore;
+import io.waystation.management.metrics.Measure;
+import io.waystation.management.metrics.Measurements;
+import io.waystation.management.metrics.Monitoring;
+import io.waystation.management.metrics.Resolution;
+import io.waystation.management.metrics.Series;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.wire.body.ConsumeOffset;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks the cluster every ten seconds how it does, keeps the answers, finds the alarms in them, and
+ * has masters spread. Has a thread of its own.
+ */
+final class Sampler implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Sampler.class);
+    private static final long STEP_MS = Resolution.FINE.stepMs();
+    private static final long CLOSE_S_MAX = 10;
+
+    /** Each consumer group takes a request of its own. */
+    private static final long BACKLOGS_EVERY_MS = TimeUnit.MINUTES.toMillis(1);
+
+    private static final int CONSUMER_GROUPS_MAX = 100;
+
+    private final Cluster cluster;
+    private final GroupReader reader;
+    private final HistoryStore store;
+    private final AlarmBoard board;
+    private final KeyValueCache settings;
+    private final List<Notifier> notifiers;
+    private final MasterRebalancer masters;
+    private final Monitoring monitoring;
+    private final InstantSource clock;
+    private final Measurements measurements = new Measurements();
+    private final Map<Series, Double> backlogs = new HashMap<>();
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(
+                    task -> Thread.ofPlatform().daemon().name("history").unstarted(task));
+    private List<BrokerGroup> groups = List.of();
+    private int unmeasuredGroups;
+    private long backlogsMs;
+    private long sampledMs;
+
+    Sampler(
+            Cluster cluster,
+            GroupReader reader,
+            HistoryStore store,
+            AlarmBoard board,
+            KeyValueCache settings,
+            List<Notifier> notifiers,
+            MasterRebalancer masters,
+            Monitoring monitoring,
+            InstantSource clock) {
+        this.cluster = cluster;
+        this.reader = reader;
+        this.store = store;
+        this.board = board;
+        this.settings = settings;
+        this.notifiers = notifiers;
+        this.masters = masters;
+        this.monitoring = monitoring;
+        this.clock = clock;
+    }
+
+    /** Begins at once, and goes on in the middle of each step, so that none is left out. */
+    void start() {
+        thread.execute(this::sample);
+        long toMiddleMs = STEP_MS + STEP_MS / 2 - clock.millis() % STEP_MS;
+        Future<?> unused =
+                thread.scheduleAtFixedRate(
+                        this::sample, toMiddleMs, STEP_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void sample() {
+        long nowMs = clock.millis();
+        // After a pause of the process the thread makes up for all that it has missed.
+        if (Resolution.FINE.stepOf(nowMs) == Resolution.FINE.stepOf(sampledMs)) {
+            return;
+        }
+        try {
+            look(nowMs);
+            sampledMs = nowMs;
+            if (nowMs - backlogsMs >= BACKLOGS_EVERY_MS) {
+                readBacklogs();
+                backlogsMs = nowMs;
+            }
+        } catch (WaystationException | ManagementException e) {
+            LOG.debug("Not all was measured: {}", e.toString());
+        } catch (RuntimeException e) {
+            LOG.error("Not all was measured", e);
+        }
+    }
+
+    /** Alarms come first: the disk that is full can be this one. */
+    private void look(long nowMs) {
+        Map<String, List<ReplicaFacts>> said;
+        try {
+            said = reader.ask();
+        } catch (WaystationException e) {
+            tell(nowMs, Map.of(new Cause(Kind.NO_NAME_SERVER, ""), 0L));
+            groups = List.of();
+            publish(nowMs, Map.of());
+            return;
+        }
+        Map<Series, Double> values = measurements.take(nowMs, said);
+        values.putAll(backlogs);
+        board.collect(nowMs, said);
+        tell(nowMs, find(nowMs, said, values));
+        publish(nowMs, said);
+        store.add(nowMs, values);
+    }
+
+    private void publish(long nowMs, Map<String, List<ReplicaFacts>> said) {
+        monitoring.update(
+                new Monitoring.Sample(
+                        nowMs, groups, said, Map.copyOf(backlogs), unmeasuredGroups, board.list()));
+    }
+
+    private void tell(long nowMs, Map<Cause, Long> found) {
+        board.look(nowMs, found);
+        List<Alarm> alarms = board.list();
+        notifiers.forEach(notifier -> notifier.look(alarms));
+    }
+
+    private Map<Cause, Long> find(
+            long nowMs, Map<String, List<ReplicaFacts>> said, Map<Series, Double> values) {
+        Map<Cause, Long> found = new HashMap<>();
+        try {
+            groups = reader.groups(said);
+            masters.look(nowMs, groups);
+        } catch (ManagementException e) {
+            groups = GroupReader.alone(said);
+            found.put(new Cause(Kind.NO_CONTROLLER, ""), 0L);
+        }
+        found.putAll(AlarmRules.in(settings.now()).find(groups, values));
+        found.putAll(LastBackups.find(settings.now(), groups, nowMs));
+        found.putAll(Certificates.find(settings.now(), nowMs));
+        return found;
+    }
+
+    private void readBacklogs() {
+        Admin admin = cluster.admin();
+        Map<Series, Double> read = new HashMap<>();
+        List<ConsumerGroup> all = cluster.groups();
+        unmeasuredGroups = Math.max(0, all.size() - CONSUMER_GROUPS_MAX);
+        for (ConsumerGroup group : all.stream().limit(CONSUMER_GROUPS_MAX).toList()) {
+            var queues = admin.progress(group.name()).values();
+            if (!queues.isEmpty()) {
+                read.put(
+                        new Series(Measure.BACKLOG, group.name()),
+                        queues.stream().mapToDouble(Sampler::backlog).sum());
+            }
+        }
+        backlogs.clear();
+        backlogs.putAll(read);
+    }
+
+    private static double backlog(ConsumeOffset queue) {
+        return Math.max(0, queue.brokerOffset() - queue.consumerOffset());
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        try {
+            if (!thread.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS)) {
+                LOG.warn("The history's last sample still waits for answers");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.waystation.management.setup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a node has to know to join a cluster, as a text that people carry over. Whoever has it can
+ * join.
+ *
+ * @param settings that it takes over as they are
+ * @param nodes that it calls first, {@code id@host:port}: those that vote in the controller
+ * @param nameServers {@code host:port}
+ * @param exchanges where name servers exchange routes, {@code host:port}
+ * @param names that are taken
+ */
+record Invitation(
+        Map<String, String> settings,
+        List<String> nodes,
+        List<String> nameServers,
+        List<String> exchanges,
+        List<String> names) {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    String text() {
+        try {
+            return Base64.getUrlEncoder()
+                    .withoutPadding()
+                    .encodeToString(JSON.writeValueAsBytes(this));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * @throws ManagementException INVALID when it is none, or not all of one
+     */
+    static Invitation of(String text) {
+        try {
+            return JSON.readValue(
+                    Base64.getUrlDecoder().decode(text.replaceAll("\\s", "")), Invitation.class);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new ManagementException(
+                    Reason.INVALID, "That is no invitation, or not all of one", e);
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.waystation.management.setup;
+
+import io.waystation.controller.ControllerView;
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.cluster.Nodes;
+import io.waystation.management.service.Operator;
+import io.waystation.management.state.Controller;
+import io.waystation.management.state.LocalSettings;
+import io.waystation.management.state.SecretFile;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What this node is: its name, its place, its cluster; for one operator. Any thread. */
+public final class NodeSetup {
+
+    /** Settings that a refused change has left behind, with the reason above them. */
+    private static final String REFUSED = "etc/waystation.properties.refused";
+
+    private final Operator operator;
+    private final Controller controller;
+    private final LocalSettings settings;
+    private final Nodes.Self self;
+    private final Path data;
+
+    /**
+     * @param data of this node
+     */
+    public NodeSetup(
+            Operator operator,
+            Controller controller,
+            LocalSettings settings,
+            Nodes.Self self,
+            Path data) {
+        this.operator = operator;
+        this.controller = controller;
+        this.settings = settings;
+        this.self = self;
+        this.data = data;
+    }
+
+    /** Whether it can still be made part of a cluster. */
+    public boolean isAlone() {
+        return self.isAlone();
+    }
+
+    /** What it is now. */
+    public NodeChoice now() {
+        return operator.read(Action.SET_UP_NODE, () -> plan().choice());
+    }
+
+    private NodePlan plan() {
+        return new NodePlan(settings.read());
+    }
+
+    /**
+     * The settings that would be changed, by key, but for secrets.
+     *
+     * @throws ManagementException INVALID when it cannot be
+     */
+    public Map<String, String> preview(NodeChoice wanted) {
+        return operator.preview(
+                Action.SET_UP_NODE,
+                () -> {
+                    Map<String, String> changes = new TreeMap<>(changes(wanted));
+                    changes.computeIfPresent(NodePlan.SECRET, (key, secret) -> "***");
+                    return changes;
+                });
+    }
+
+    private Map<String, String> changes(NodeChoice wanted) {
+        return plan().changes(wanted, SecretFile::random);
+    }
+
+    /**
+     * Writes the settings; they hold from the next start on. With some with which the node does not
+     * start it starts as before, and {@link #refusal} says why.
+     *
+     * @throws ManagementException INVALID when it cannot be; nothing is changed then
+     */
+    public void apply(NodeChoice wanted) {
+        operator.change(
+                Action.SET_UP_NODE,
+                new Change(wanted.name(), self.id(), String.join(", ", preview(wanted).keySet())),
+                () -> {
+                    Map<String, String> after = settings.change(changes(wanted));
+                    if (!wanted.invitation().isEmpty()) {
+                        FormerStandaloneGroup.note(data, new NodePlan(after).of("broker.group"));
+                    }
+                });
+    }
+
+    /** Why the node did not start with what was last written; empty: it did. */
+    public String refusal() {
+        return operator.read(
+                Action.SEE_NODES,
+                () -> {
+                    Path refused = data.resolveSibling(REFUSED);
+                    try {
+                        return Files.exists(refused)
+                                ? Files.readAllLines(refused).getFirst().replaceFirst("^# ", "")
+                                : "";
+                    } catch (IOException e) {
+                        throw new ManagementException(
+                                Reason.FAILED, refused + " cannot be read: " + e, e);
+                    }
+                });
+    }
+
+    /**
+     * A text with which another node joins the cluster of this one, as its {@link
+     * NodeChoice#invitation}. The cluster's secret is in it.
+     *
+     * @throws ManagementException INVALID on a node that is alone
+     */
+    public String invite() {
+        return operator.answer(
+                Action.INVITE_NODE,
+                new Change("", "", ""),
+                () -> {
+                    ControllerView view = controller.view().orElseThrow(Controller::alone);
+                    Map<String, String> addresses = self.addresses();
+                    List<String> voters =
+                            view.state().voters().nodes().stream()
+                                    .map(node -> node + "@" + addresses.get(node.value()))
+                                    .toList();
+                    return plan().invitation(voters, List.copyOf(addresses.keySet())).text();
+                });
+    }
+}

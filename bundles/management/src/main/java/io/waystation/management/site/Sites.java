@@ -1,0 +1,224 @@
+package io.waystation.management.site;
+
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.auth.ActionGuard;
+import io.waystation.management.service.Operator;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.site.DisasterRecovery;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Disaster recovery between two sites, for one operator. Thread-safe; methods block. */
+public final class Sites {
+    private final Operator operator;
+    private final BundleContext container;
+
+    /** The link of one group, as in {@link DisasterRecovery.LinkState}. An unknown lag is -1. */
+    public record Link(
+            String group,
+            String primary,
+            String mirror,
+            int epoch,
+            String state,
+            long lagMessages,
+            long lagBytes,
+            double lagSeconds,
+            String detail) {
+        static Link of(DisasterRecovery.LinkState link) {
+            DisasterRecovery.Lag lag = link.lag();
+            return new Link(
+                    link.group().value(),
+                    link.primary(),
+                    link.mirror(),
+                    link.epoch(),
+                    link.state(),
+                    lag.messages(),
+                    lag.bytes(),
+                    lag.millis() < 0 ? -1 : lag.millis() / 1000.0,
+                    link.detail());
+        }
+    }
+
+    /**
+     * What one site held at a switchover; {@code offsets} and {@code state} are SHA-256 digests.
+     */
+    public record Digest(
+            String group, String site, long position, long queues, String offsets, String state) {}
+
+    /** The result for one group, as in {@link DisasterRecovery.Transition}. */
+    public record Report(
+            String group,
+            String primary,
+            int epoch,
+            boolean changed,
+            long position,
+            List<Digest> digests) {
+        static Report of(DisasterRecovery.Transition done) {
+            String group = done.group().value();
+            List<Digest> digests = new ArrayList<>();
+            done.digests()
+                    .forEach(
+                            (site, held) ->
+                                    digests.add(
+                                            new Digest(
+                                                    group,
+                                                    site,
+                                                    held.position(),
+                                                    held.queues(),
+                                                    held.offsets(),
+                                                    held.state())));
+            return new Report(
+                    group, done.primary(), done.epoch(), done.changed(), done.position(), digests);
+        }
+    }
+
+    public Sites(Operator operator, BundleContext container) {
+        this.operator = operator;
+        this.container = container;
+    }
+
+    /**
+     * Returns whether a link runs on this node. Without one, the other methods fail with NOT_FOUND.
+     */
+    public boolean isLinked() {
+        return container.getServiceReference(DisasterRecovery.class) != null;
+    }
+
+    /** Returns the link of every group. */
+    public List<Link> status() {
+        return operator.read(
+                Action.SEE_SITES,
+                () -> withLink(link -> link.status().stream().map(Link::of).toList()));
+    }
+
+    /** Makes a site the primary without loss, for one group or, if the name is empty, for all. */
+    public List<Report> switchover(String site, String group) {
+        return move(Action.SWITCH_OVER, site, group, (link, name) -> link.switchover(name, site));
+    }
+
+    /** Promotes the mirror at a site, for one group or, if the name is empty, for all. */
+    public List<Report> failover(String site, String group) {
+        return move(Action.FAIL_OVER, site, group, (link, name) -> link.failover(name, site));
+    }
+
+    /** Starts replacing the mirror of a group with a snapshot of its primary. */
+    public void reseed(String site, String group) {
+        boolean unused =
+                operator.answer(
+                        Action.RESEED_MIRROR,
+                        new ActionGuard.Change(group, "", site),
+                        () ->
+                                withLink(
+                                        link -> {
+                                            link.reseed(new GroupName(group), site);
+                                            return true;
+                                        }));
+    }
+
+    private List<Report> move(
+            Action action,
+            String site,
+            String group,
+            BiFunction<DisasterRecovery, GroupName, DisasterRecovery.Transition> procedure) {
+        return operator.answer(
+                action,
+                new ActionGuard.Change(group.isEmpty() ? "all groups" : group, "", site),
+                () ->
+                        withLink(
+                                link ->
+                                        forEach(
+                                                groups(link, group),
+                                                name -> procedure.apply(link, name))));
+    }
+
+    private static List<GroupName> groups(DisasterRecovery link, String wanted) {
+        List<GroupName> groups =
+                link.status().stream()
+                        .map(DisasterRecovery.LinkState::group)
+                        .filter(name -> wanted.isEmpty() || name.value().equals(wanted))
+                        .toList();
+        if (groups.isEmpty()) {
+            throw new ManagementException(
+                    ManagementException.Reason.NOT_FOUND,
+                    ("The link knows no broker group " + wanted).strip());
+        }
+        return groups;
+    }
+
+    /** Groups move concurrently, and one that fails does not hold back the others. */
+    private static List<Report> forEach(
+            List<GroupName> groups, Function<GroupName, DisasterRecovery.Transition> procedure) {
+        List<Future<DisasterRecovery.Transition>> results;
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            results =
+                    groups.stream()
+                            .map(name -> threads.submit(() -> procedure.apply(name)))
+                            .toList();
+        }
+        List<Report> done =
+                results.stream()
+                        .filter(result -> result.state() == Future.State.SUCCESS)
+                        .map(result -> Report.of(result.resultNow()))
+                        .toList();
+        List<Throwable> failures =
+                results.stream()
+                        .filter(result -> result.state() == Future.State.FAILED)
+                        .map(Future::exceptionNow)
+                        .toList();
+        if (failures.isEmpty()) {
+            return done;
+        }
+        String reasons =
+                failures.stream()
+                        .map(Throwable::getMessage)
+                        .distinct()
+                        .collect(Collectors.joining(". "));
+        throw failure(
+                reasons
+                        + (done.isEmpty()
+                                ? ""
+                                : ". Completed for " + done.stream().map(Report::group).toList()),
+                failures.getFirst());
+    }
+
+    private <T> T withLink(Function<DisasterRecovery, T> work) {
+        ServiceReference<DisasterRecovery> reference =
+                container.getServiceReference(DisasterRecovery.class);
+        DisasterRecovery link = reference == null ? null : container.getService(reference);
+        if (reference == null || link == null) {
+            throw new ManagementException(
+                    ManagementException.Reason.NOT_FOUND,
+                    "No DR link runs on this node. It requires dr.nodes and the dr-link plugin; if"
+                            + " both are present, see the node's log");
+        }
+        try {
+            return work.apply(link);
+        } catch (WaystationException e) {
+            throw failure(String.valueOf(e.getMessage()), e);
+        } finally {
+            container.ungetService(reference);
+        }
+    }
+
+    private static ManagementException failure(String message, Throwable cause) {
+        boolean isRefusal =
+                cause instanceof WaystationException e
+                        && e.category() == WaystationException.Category.ERROR;
+        return new ManagementException(
+                isRefusal ? ManagementException.Reason.INVALID : ManagementException.Reason.FAILED,
+                message,
+                cause);
+    }
+}

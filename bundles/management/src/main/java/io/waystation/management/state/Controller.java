@@ -1,0 +1,194 @@
+package io.waystation.management.state;
+
+import io.waystation.controller.ConfigurationDocument;
+import io.waystation.controller.ControllerView;
+import io.waystation.controller.Election;
+import io.waystation.controller.GroupRecord;
+import io.waystation.controller.KeyValueStore;
+import io.waystation.controller.KeyValues;
+import io.waystation.controller.MastershipAdmin;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.cluster.HandOver;
+import io.waystation.management.cluster.UncleanElection;
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/** The cluster's controller, by the way that this node has to it. Any thread; waits for answers. */
+public final class Controller {
+
+    /** More than the service promises to take. */
+    private static final long ANSWER_S_MAX = 12;
+
+    private final BundleContext context;
+
+    public Controller(BundleContext context) {
+        this.context = context;
+    }
+
+    /**
+     * All that it knows; empty on a node that is alone.
+     *
+     * @throws ManagementException FAILED while no voter leads
+     */
+    public Optional<ControllerView> view() {
+        return ask(MastershipAdmin.class, MastershipAdmin::view);
+    }
+
+    /** The same, with what a majority of the voters has heard of replicas last. */
+    public Optional<ControllerView> wideView() {
+        return ask(MastershipAdmin.class, MastershipAdmin::wideView);
+    }
+
+    /**
+     * Has a replica elected that may lack something.
+     *
+     * @throws ManagementException INVALID when something else was decided meanwhile, FAILED when
+     *     nobody was elected
+     */
+    public void elect(UncleanElection accepted) {
+        Optional<GroupRecord> unused =
+                ask(
+                        MastershipAdmin.class,
+                        admin ->
+                                admin.electUnclean(
+                                        new GroupName(accepted.group()),
+                                        accepted.version(),
+                                        new NodeId(accepted.to())));
+    }
+
+    /**
+     * Has another replica become master.
+     *
+     * @throws ManagementException INVALID when it is not in sync, FAILED when it did not come to it
+     */
+    public GroupRecord handOver(String group, String candidate) {
+        return ask(
+                        MastershipAdmin.class,
+                        admin -> admin.handOver(new GroupName(group), new NodeId(candidate)))
+                .orElseThrow(
+                        () ->
+                                new ManagementException(
+                                        Reason.INVALID,
+                                        "This node is alone: nobody can take over"));
+    }
+
+    /**
+     * Tells the master of a group whose strategy elects by itself to give its mastership to
+     * another.
+     */
+    public void orderHandOver(HandOver planned) {
+        Optional<GroupName> unused =
+                ask(
+                        MastershipAdmin.class,
+                        admin -> {
+                            GroupName group = new GroupName(planned.group());
+                            admin.orderHandOver(
+                                    group, new NodeId(planned.from()), new NodeId(planned.to()));
+                            return CompletableFuture.completedFuture(group);
+                        });
+    }
+
+    /** Says why a group has its present master, for its history. */
+    public void explain(BrokerGroup group, Election.Cause cause) {
+        String[] term = group.term().split("\\.", -1);
+        Optional<GroupName> unused =
+                ask(
+                        MastershipAdmin.class,
+                        admin -> {
+                            GroupName name = new GroupName(group.name());
+                            admin.explain(
+                                    name,
+                                    Term.of(
+                                            Integer.parseInt(term[0]),
+                                            Integer.parseInt(term[1]),
+                                            Long.parseLong(term[2])),
+                                    cause);
+                            return CompletableFuture.completedFuture(name);
+                        });
+    }
+
+    /**
+     * Asks for something about the configuration document.
+     *
+     * @throws ManagementException INVALID when it cannot be, FAILED while no voter leads
+     */
+    public <T> T document(Function<ConfigurationDocument, CompletionStage<T>> question) {
+        return ask(ConfigurationDocument.class, question).orElseThrow(Controller::alone);
+    }
+
+    public static ManagementException alone() {
+        return new ManagementException(
+                Reason.INVALID, "This node is alone: its own settings say everything");
+    }
+
+    /** What the consoles of the cluster share; FAILED while no voter leads. */
+    public KeyValueCache.Original keyValues() {
+        return new KeyValueCache.Original() {
+            @Override
+            public KeyValues read() {
+                return shared(KeyValueStore::read);
+            }
+
+            @Override
+            public boolean change(long seenRevision, Map<String, String> changes) {
+                return shared(store -> store.change(seenRevision, changes));
+            }
+        };
+    }
+
+    private <T> T shared(Function<KeyValueStore, CompletionStage<T>> question) {
+        return ask(KeyValueStore.class, question)
+                .orElseThrow(
+                        () ->
+                                new ManagementException(
+                                        Reason.FAILED, "This node's controller is still starting"));
+    }
+
+    private <S, T> Optional<T> ask(Class<S> type, Function<S, CompletionStage<T>> question) {
+        ServiceReference<S> reference = context.getServiceReference(type);
+        S service = reference == null ? null : context.getService(reference);
+        if (reference == null || service == null) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(await(question.apply(service)));
+        } finally {
+            context.ungetService(reference);
+        }
+    }
+
+    private static <T> T await(CompletionStage<T> answer) {
+        try {
+            return answer.toCompletableFuture().get(ANSWER_S_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            Reason reason =
+                    cause instanceof WaystationException ours && ours.category() == Category.ERROR
+                            ? Reason.INVALID
+                            : Reason.FAILED;
+            throw new ManagementException(reason, String.valueOf(cause.getMessage()), cause);
+        } catch (TimeoutException e) {
+            throw new ManagementException(Reason.FAILED, "The controller does not answer", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ManagementException(Reason.FAILED, "Interrupted", e);
+        }
+    }
+}

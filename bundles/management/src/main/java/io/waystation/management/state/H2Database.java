@@ -1,0 +1,190 @@
+package io.waystation.management.state;
+
+import io.waystation.controller.schema.Schema;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import org.h2.jdbcx.JdbcConnectionPool;
+import org.h2.jdbcx.JdbcDataSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** A database of this node alone, in one file. Any thread. */
+public final class H2Database implements AutoCloseable {
+
+    private static final int CONNECTIONS_MAX = 4;
+
+    private static final long LOCK_MS_MAX = TimeUnit.SECONDS.toMillis(60);
+
+    private final JdbcDataSource source;
+    private final JdbcConnectionPool pool;
+    private volatile boolean isClosed;
+
+    /**
+     * Reads one row.
+     *
+     * @param <T> what it is read as
+     */
+    public interface Reader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    /** Sees one row after the other. */
+    public interface Visitor {
+        void visit(ResultSet row) throws SQLException;
+    }
+
+    /** Several statements that belong together. */
+    public interface Work {
+        void in(Connection connection) throws SQLException;
+    }
+
+    private H2Database(JdbcDataSource source, JdbcConnectionPool pool) {
+        this.source = source;
+        this.pool = pool;
+    }
+
+    /**
+     * Opens the database, or makes it, in a folder that only the node's user can enter.
+     *
+     * @param writeDelayMs how long a commit may be in memory alone; 0: it is in the file when it
+     *     returns
+     * @param schema names the database file; its missing migrations are applied
+     * @throws ManagementException FAILED when it cannot be read or another process has it
+     */
+    public static H2Database open(Path folder, Schema schema, long writeDelayMs) {
+        makeFolder(folder);
+        // It outlives readers that are interrupted; another may have to wait for a slow disk; the
+        // node closes it itself.
+        JdbcDataSource source = new JdbcDataSource();
+        source.setUser("sa");
+        source.setURL(
+                "jdbc:h2:retry:"
+                        + folder.resolve(schema.name()).toAbsolutePath()
+                        + ";WRITE_DELAY="
+                        + writeDelayMs
+                        + ";LOCK_TIMEOUT="
+                        + LOCK_MS_MAX
+                        + ";DB_CLOSE_ON_EXIT=FALSE;CACHE_SIZE=4096");
+        JdbcConnectionPool pool = JdbcConnectionPool.create(source);
+        pool.setMaxConnections(CONNECTIONS_MAX);
+        try (Connection connection = pool.getConnection()) {
+            schema.migrate(connection);
+        } catch (SQLException e) {
+            pool.dispose();
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "The database in " + folder + " does not open: " + e.getMessage(),
+                    e);
+        }
+        return new H2Database(source, pool);
+    }
+
+    private static void makeFolder(Path folder) {
+        try {
+            if (!Files.isDirectory(folder)) {
+                Files.createDirectory(
+                        folder,
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rwx------")));
+            }
+        } catch (IOException e) {
+            throw new ManagementException(Reason.FAILED, "Cannot make " + folder + ": " + e, e);
+        }
+    }
+
+    public <T> List<T> query(String sql, Reader<T> reader, Object... values) {
+        List<T> found = new ArrayList<>();
+        each(sql, row -> found.add(reader.read(row)), values);
+        return found;
+    }
+
+    /** For many rows, of which none is to be kept. */
+    public void each(String sql, Visitor visitor, Object... values) {
+        try (Connection connection = connect();
+                PreparedStatement statement = prepare(connection, sql, values);
+                ResultSet rows = statement.executeQuery()) {
+            while (rows.next()) {
+                visitor.visit(rows);
+            }
+        } catch (SQLException e) {
+            throw failed(e);
+        }
+    }
+
+    /**
+     * @return whether it was exactly one row
+     */
+    public boolean update(String sql, Object... values) throws SQLException {
+        try (Connection connection = connect();
+                PreparedStatement statement = prepare(connection, sql, values)) {
+            return statement.executeUpdate() == 1;
+        }
+    }
+
+    /** All of it is done, or nothing. */
+    public void transaction(Work work) {
+        try (Connection connection = connect()) {
+            connection.setAutoCommit(false);
+            try {
+                work.in(connection);
+                connection.commit();
+            } finally {
+                connection.rollback();
+                connection.setAutoCommit(true);
+            }
+        } catch (SQLException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Who has waited for a connection must not open the database again. */
+    private Connection connect() throws SQLException {
+        Connection connection = pool.getConnection();
+        if (isClosed) {
+            connection.close();
+            throw new SQLException("it is closed");
+        }
+        return connection;
+    }
+
+    public static PreparedStatement prepare(Connection connection, String sql, Object... values)
+            throws SQLException {
+        PreparedStatement statement = connection.prepareStatement(sql);
+        for (int i = 0; i < values.length; i++) {
+            statement.setObject(i + 1, values[i]);
+        }
+        return statement;
+    }
+
+    public static ManagementException failed(SQLException e) {
+        return new ManagementException(Reason.FAILED, "The node's database: " + e.getMessage(), e);
+    }
+
+    /**
+     * What is under way ends with a failure. That may have all connections of the pool, and wait.
+     */
+    @Override
+    public void close() {
+        isClosed = true;
+        try (Connection connection = source.getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("shutdown");
+        } catch (SQLException e) {
+            throw failed(e);
+        } finally {
+            pool.dispose();
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.waystation.management.state;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+
+/** What the broker on this node does for its operators. Any thread. */
+public record LocalBroker(BundleContext context) {
+
+    /**
+     * A service of the broker's.
+     *
+     * @throws ManagementException FAILED when none runs on this node
+     */
+    public <T> T service(Class<T> type) {
+        ServiceReference<T> reference = context.getServiceReference(type);
+        T found = reference == null ? null : context.getService(reference);
+        if (found == null) {
+            throw new ManagementException(
+                    Reason.FAILED, "No broker runs on this node: ask one that has the group");
+        }
+        return found;
+    }
+}

@@ -1,0 +1,81 @@
+package io.waystation.management.upgrade;
+
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ActionGuard;
+import io.waystation.management.service.Operator;
+import io.waystation.spi.Check;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.ClusterUpgrade;
+import io.waystation.spi.cluster.UpgradeStatus;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Reports and finalizes a rolling upgrade on behalf of one operator. Thread-safe. */
+public final class Upgrades {
+
+    private static final int IGNORED_NODES_MAX = 50;
+
+    private final Operator operator;
+    private final ClusterUpgrade cluster;
+
+    public Upgrades(Operator operator, ClusterUpgrade cluster) {
+        this.operator = operator;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Returns the feature levels, and whatever would block finalization.
+     *
+     * @param ignoredNodes ids of retired nodes
+     */
+    public Upgrade status(List<String> ignoredNodes) {
+        return operator.preview(
+                Action.FINALIZE_UPGRADE, () -> Upgrade.of(cluster.status(nodeIds(ignoredNodes))));
+    }
+
+    /**
+     * Raises the cluster to the latest feature level. Irreversible; blocks for up to ten seconds.
+     *
+     * @param ignoredNodes ids of retired nodes
+     * @throws ManagementException CONFLICT while a node is old or unreachable; FAILED if a node has
+     *     not stored the level
+     */
+    public Upgrade finalizeUpgrade(List<String> ignoredNodes) {
+        Set<NodeId> ignored = nodeIds(ignoredNodes);
+        UpgradeStatus before = cluster.status(ignored);
+        String after = before.supportedLevel() + (ignored.isEmpty() ? "" : ", ignoring " + ignored);
+        return operator.answer(
+                Action.FINALIZE_UPGRADE,
+                new ActionGuard.Change(
+                        "feature level", Integer.toString(before.featureLevel()), after),
+                () -> raise(ignored));
+    }
+
+    private Upgrade raise(Set<NodeId> ignored) {
+        try {
+            return Upgrade.of(cluster.finalizeUpgrade(ignored));
+        } catch (WaystationException e) {
+            Reason reason = e.category() == Category.ERROR ? Reason.CONFLICT : Reason.FAILED;
+            throw new ManagementException(reason, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static Set<NodeId> nodeIds(List<String> names) {
+        try {
+            Check.input(
+                    names.size() <= IGNORED_NODES_MAX,
+                    "At most %s nodes can be ignored",
+                    IGNORED_NODES_MAX);
+            return names.stream().map(NodeId::new).collect(Collectors.toCollection(TreeSet::new));
+        } catch (WaystationException e) {
+            throw new ManagementException(Reason.INVALID, String.valueOf(e.getMessage()), e);
+        }
+    }
+}

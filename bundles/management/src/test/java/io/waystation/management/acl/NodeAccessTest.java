@@ -1,0 +1,98 @@
+package io.waystation.management.acl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.access.AccessRules;
+import io.waystation.wire.Credentials;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What a node knows of access control: from its first moment on, and whoever leads. */
+final class NodeAccessTest {
+    private static final ClientUser SHOP = new ClientUser("shop", false, Map.of(), Map.of());
+
+    @TempDir Path data = Path.of("");
+    private KeyValues shared = KeyValues.EMPTY;
+    private boolean isLed = true;
+
+    private NodeAccess node() {
+        return new NodeAccess(data, false, this::read);
+    }
+
+    private KeyValues read() {
+        if (!isLed) {
+            throw new ManagementException(Reason.FAILED, "No voter leads");
+        }
+        return shared;
+    }
+
+    private void switchOn() {
+        Map<String, String> values = new TreeMap<>(Map.of("account.ada", "secret of ada"));
+        values.putAll(ClientUserChanges.add(values, SHOP, "secret-of-the-shop"));
+        values.putAll(ClientUserChanges.control(values, true));
+        values.values().removeIf(String::isEmpty);
+        shared = new KeyValues(7, values, List.of());
+    }
+
+    @Test
+    void goesOnByItsCopyWhileNobodyLeads() throws IOException {
+        NodeAccess node = node();
+        assertSame(AccessRules.NONE, node.rules());
+        switchOn();
+        node.refresh();
+        assertTrue(node.rules().isOn());
+
+        isLed = false;
+        NodeAccess restarted = node();
+        assertTrue(restarted.rules().isOn());
+        assertEquals(node.rules().users().keySet(), restarted.rules().users().keySet());
+        assertThrows(ManagementException.class, restarted::refresh);
+        assertTrue(restarted.rules().isOn());
+        assertEquals(
+                restarted.own().orElseThrow().text(),
+                Credentials.read(data.resolve("client-keys")).text());
+        for (String file : List.of("client-access", "client-keys")) {
+            assertEquals(
+                    "rw-------",
+                    PosixFilePermissions.toString(
+                            Files.getPosixFilePermissions(data.resolve(file))));
+        }
+    }
+
+    /** A cluster that begins gets it from a node that was alone. */
+    @Test
+    void keepsWhatItHasUntilTheClusterKnowsAnything() {
+        switchOn();
+        node().refresh();
+        shared = KeyValues.EMPTY;
+        NodeAccess node = node();
+        node.refresh();
+        assertTrue(node.rules().isOn());
+    }
+
+    @Test
+    void letsNobodyInByADamagedCopy() throws IOException {
+        Files.writeString(data.resolve("client-access"), "damaged\n");
+        NodeAccess node = node();
+        assertTrue(node.rules().isOn());
+        assertEquals(Map.of(), node.rules().users());
+        shared = new KeyValues(1, Map.of(), List.of());
+        node.refresh();
+        assertSame(AccessRules.NONE, node.rules());
+    }
+}

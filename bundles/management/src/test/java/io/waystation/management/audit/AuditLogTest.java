@@ -1,0 +1,120 @@
+package io.waystation.management.audit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.management.audit.AuditStore.Place;
+import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.state.H2Database;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.stream.IntStream;
+
+final class AuditLogTest {
+    private static final int RECORDS = 20;
+
+    @TempDir Path folder = Path.of("");
+    private H2Database database;
+    private AuditStore store;
+
+    @BeforeEach
+    void open() {
+        open(1_000);
+    }
+
+    private void open(int recordsMax) {
+        database = ConsoleSynchronizer.openDatabase(folder.resolve("new"));
+        store = new AuditStore(database, "n1", recordsMax);
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    private void append(int number) {
+        store.append(
+                new AuditEntry(
+                        number,
+                        "ada",
+                        "127.0.0.1",
+                        "CREATE_TOPIC",
+                        "topic-" + number,
+                        "",
+                        "",
+                        "done"));
+    }
+
+    @Test
+    void chainsWhatManyWriteAtOnce() {
+        IntStream.range(0, RECORDS).parallel().forEach(this::append);
+        assertEquals(RECORDS, store.find(List.of(), Place.NEWEST, 0, 1_000).size());
+        assertEquals(0, firstBroken());
+    }
+
+    @Test
+    void findsRecordsByWordsAndInPages() {
+        IntStream.range(0, RECORDS).forEach(this::append);
+        assertEquals(
+                List.of(8L),
+                store.find(List.of("ADA", "topic-7"), Place.NEWEST, 0, 10).stream()
+                        .map(AuditRecord::number)
+                        .toList());
+        assertEquals(
+                List.of(4L, 3L),
+                store.find(List.of(), Place.upTo(4), 1, 2).stream()
+                        .map(AuditRecord::number)
+                        .toList());
+    }
+
+    @Test
+    void noticesWhatIsChangedTakenOutOrCutOff() throws SQLException {
+        IntStream.range(0, RECORDS).forEach(this::append);
+        tamper("update audit_record set who = 'eve' where number = 7");
+        assertEquals(7, firstBroken());
+        tamper("update audit_record set who = 'ada' where number = 7");
+        assertEquals(0, firstBroken());
+        tamper("delete from audit_record where number = 12");
+        assertEquals(11, firstBroken());
+        tamper("delete from audit_record where number < 12");
+        assertEquals(13, firstBroken());
+    }
+
+    @Test
+    void letsTheOldestGoAndStillChecksTheChain() throws SQLException {
+        database.close();
+        open(RECORDS);
+        IntStream.range(0, 3 * RECORDS).forEach(this::append);
+        List<AuditRecord> kept = store.find(List.of(), Place.NEWEST, 0, 3 * RECORDS);
+        assertTrue(kept.size() >= RECORDS && kept.size() <= RECORDS + RECORDS / 8, kept::toString);
+        assertEquals(3 * RECORDS, kept.getFirst().number());
+        assertEquals(0, firstBroken());
+        long first = kept.getLast().number();
+        tamper("delete from audit_record where number = " + first);
+        assertEquals(first + 1, firstBroken());
+    }
+
+    /** Its number; 0: the chain holds. */
+    private long firstBroken() {
+        return AuditLog.firstBroken(store).map(AuditRecord::number).orElse(0L);
+    }
+
+    private void tamper(String sql) throws SQLException {
+        String url = "jdbc:h2:retry:" + folder.resolve("new/management").toAbsolutePath();
+        String opened = url + ";WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE;CACHE_SIZE=4096";
+        try (Connection connection = DriverManager.getConnection(opened, "sa", "");
+                Statement statement = connection.createStatement()) {
+            assertEquals(true, statement.executeUpdate(sql) > 0);
+        }
+    }
+}

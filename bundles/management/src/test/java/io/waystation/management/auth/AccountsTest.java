@@ -1,0 +1,151 @@
+package io.waystation.management.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Role;
+import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.state.H2Database;
+import io.waystation.management.state.KeyValueCache;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+final class AccountsTest {
+    private static final String PASSWORD = "right password";
+
+    @TempDir Path folder = Path.of("");
+    private final AtomicLong nowMs = new AtomicLong(1_000_000);
+    private final InstantSource clock = () -> Instant.ofEpochMilli(nowMs.get());
+    private H2Database database;
+    private Accounts accounts;
+
+    @BeforeEach
+    void open() {
+        database = ConsoleSynchronizer.openDatabase(folder.resolve("new"));
+        KeyValueCache store = new KeyValueCache(database, Optional.empty());
+        accounts = new Accounts(store, new Passwords(10), clock);
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    @Test
+    void signsInWithTheRightPasswordInAnySpellingOfTheName() {
+        accounts.add("Ada", Role.OPERATOR, PASSWORD);
+        assertEquals("ada", accounts.signIn(" ADA ", PASSWORD).name());
+        refuses(Reason.WRONG_SECRET, () -> accounts.signIn("ada", "wrong password"));
+        refuses(Reason.WRONG_SECRET, () -> accounts.signIn("nobody", PASSWORD));
+    }
+
+    @Test
+    void changesAPasswordForWhoeverKnowsTheOldOne() {
+        Account before = accounts.add("ada", Role.OPERATOR, PASSWORD);
+        refuses(
+                Reason.WRONG_SECRET,
+                () -> accounts.changePassword("ada", "wrong password", "another password"));
+        refuses(Reason.INVALID, () -> accounts.changePassword("ada", PASSWORD, "short"));
+        Account after = accounts.changePassword("ada", PASSWORD, "another password");
+        assertNotEquals(before.secretsVersion(), after.secretsVersion());
+        refuses(Reason.WRONG_SECRET, () -> accounts.signIn("ada", PASSWORD));
+        assertEquals("ada", accounts.signIn("ada", "another password").name());
+    }
+
+    @Test
+    void keepsNoPassword() {
+        accounts.add("ada", Role.OPERATOR, PASSWORD);
+        Account account = accounts.find("ada").orElseThrow();
+        assertFalse(account.toString().contains(PASSWORD));
+        assertTrue(account.passwordHash().startsWith("pbkdf2-sha256$"));
+    }
+
+    @Test
+    void locksAfterFiveWrongPasswordsAndLongerAfterEachFurtherOne() {
+        accounts.add("ada", Role.OPERATOR, PASSWORD);
+        fail(Accounts.FAILURES_MAX);
+        refuses(Reason.LOCKED, () -> accounts.signIn("ada", PASSWORD));
+
+        nowMs.addAndGet(Accounts.FIRST_LOCK_MS);
+        fail(1);
+        nowMs.addAndGet(Accounts.FIRST_LOCK_MS);
+        refuses(Reason.LOCKED, () -> accounts.signIn("ada", PASSWORD));
+
+        nowMs.addAndGet(Accounts.FIRST_LOCK_MS);
+        accounts.signIn("ada", PASSWORD);
+        fail(Accounts.FAILURES_MAX - 1);
+        accounts.signIn("ada", PASSWORD);
+    }
+
+    @Test
+    void lockOutOutlivesARestart() {
+        accounts.add("ada", Role.OPERATOR, PASSWORD);
+        fail(Accounts.FAILURES_MAX);
+        database.close();
+        open();
+        refuses(Reason.LOCKED, () -> accounts.signIn("ada", PASSWORD));
+    }
+
+    @Test
+    void locksNoLongerThanAQuarterOfAnHour() {
+        accounts.add("ada", Role.OPERATOR, PASSWORD);
+        for (int i = 0; i < 30; i++) {
+            fail(1);
+            nowMs.addAndGet(Accounts.LONGEST_LOCK_MS);
+        }
+        accounts.signIn("ada", PASSWORD);
+    }
+
+    @Test
+    void refusesShortPasswordsStrangeNamesAndASecondOfTheSameName() {
+        refuses(Reason.INVALID, () -> accounts.add("ada", Role.VIEWER, "short"));
+        refuses(Reason.INVALID, () -> accounts.add("a b", Role.VIEWER, PASSWORD));
+        accounts.add("ada", Role.VIEWER, PASSWORD);
+        refuses(Reason.CONFLICT, () -> accounts.add("ADA", Role.ADMINISTRATOR, PASSWORD));
+    }
+
+    private void fail(int times) {
+        for (int i = 0; i < times; i++) {
+            refuses(Reason.WRONG_SECRET, () -> accounts.signIn("ada", "wrong password"));
+        }
+    }
+
+    private static void refuses(Reason reason, Executable call) {
+        assertEquals(reason, assertThrows(ManagementException.class, call).reason());
+    }
+
+    @Test
+    void whoeverRestartsANodeIsLetInAfterwards() {
+        Account ada = accounts.add("ada", Role.OPERATOR, PASSWORD);
+        ResumeToken before = new ResumeToken(folder, clock);
+        String secret = before.issue(ada);
+        assertTrue(before.redeem(secret, accounts::find).isEmpty(), "not restarted yet");
+        ResumeToken after = new ResumeToken(folder, clock);
+        assertTrue(after.redeem("another", accounts::find).isEmpty());
+        assertEquals("ada", after.redeem(secret, accounts::find).orElseThrow().name());
+        nowMs.addAndGet(11_000);
+        assertTrue(after.redeem(secret, accounts::find).isEmpty(), "it was used");
+
+        String late = after.issue(ada);
+        nowMs.addAndGet(16 * 60_000);
+        assertTrue(new ResumeToken(folder, clock).redeem(late, accounts::find).isEmpty());
+        String old = after.issue(ada);
+        accounts.changePassword("ada", PASSWORD, PASSWORD + "!");
+        assertTrue(new ResumeToken(folder, clock).redeem(old, accounts::find).isEmpty());
+    }
+}

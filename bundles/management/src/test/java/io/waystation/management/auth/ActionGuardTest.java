@@ -1,0 +1,109 @@
+package io.waystation.management.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Role;
+import io.waystation.management.audit.AuditRecord;
+import io.waystation.management.audit.AuditStore;
+import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.state.H2Database;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.management.state.SecretFile;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/** Who may do what, and what is recorded of it. */
+final class ActionGuardTest {
+    @TempDir Path folder = Path.of("");
+    private H2Database database;
+    private AuditStore audit;
+    private Accounts accounts;
+    private SessionRegistry sessions;
+    private ActionGuard gate;
+
+    @BeforeEach
+    void open() {
+        database = ConsoleSynchronizer.openDatabase(folder.resolve("new"));
+        audit = new AuditStore(database, "n1", 100);
+        accounts =
+                new Accounts(
+                        new KeyValueCache(database, Optional.empty()),
+                        new Passwords(10),
+                        InstantSource.system());
+        sessions = new SessionRegistry(InstantSource.system());
+        gate = new ActionGuard(audit, accounts, sessions, InstantSource.system());
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    @Test
+    void aViewerSeesBrokerGroupsAndHandsNothingOver() {
+        accounts.add("viv", Role.VIEWER, "right password");
+        Account viv = accounts.signIn("viv", "right password");
+        Session session = sessions.begin(viv, "127.0.0.1");
+        assertTrue(gate.allows(session, Action.SEE_BROKER_GROUPS));
+        assertTrue(gate.allows(session, Action.SEE_NODES));
+        assertTrue(gate.allows(session, Action.SEE_BACKUPS));
+        assertFalse(gate.allows(session, Action.CREATE_BACKUP));
+        assertEquals("NOT_ALLOWED", handOver(session).substring(0, 11));
+    }
+
+    @Test
+    void theNodesOwnUserRunsTheClusterAndGovernsNobody() {
+        Session session = sessions.beginLocal("127.0.0.1");
+        assertEquals("done", handOver(session));
+        assertTrue(gate.allows(session, Action.CREATE_BACKUP));
+        assertFalse(gate.allows(session, Action.ADD_USER));
+        assertFalse(gate.allows(session, Action.INSTALL_PLUGIN));
+    }
+
+    /** What the audit log has of it. */
+    private String handOver(Session session) {
+        try {
+            assertTrue(
+                    gate.change(session, Action.HAND_OVER, new Change("g1", "", "n2"), () -> true));
+        } catch (ManagementException e) {
+            assertEquals(Reason.NOT_ALLOWED, e.reason());
+        }
+        AuditRecord record = audit.last(audit.own()).orElseThrow();
+        assertEquals(session.who(), record.who());
+        assertEquals("HAND_OVER", record.action());
+        return record.result();
+    }
+
+    @Test
+    void theLocalKeyIsForTheNodesUserAlone() throws Exception {
+        SecretFile key = new SecretFile(folder, SecretFile.LOCAL_KEY);
+        assertFalse(key.isRight(""), "there is none yet");
+        key.make();
+        Path file = folder.resolve(SecretFile.LOCAL_KEY);
+        assertEquals(
+                "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+        String first = Files.readString(file);
+        assertTrue(key.isRight(first));
+        assertFalse(key.isRight(""));
+        assertTrue(key.take());
+        assertFalse(key.isRight(first));
+        key.make();
+        assertNotEquals(first, Files.readString(file));
+    }
+}

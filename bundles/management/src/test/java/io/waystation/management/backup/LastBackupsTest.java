@@ -1,0 +1,61 @@
+package io.waystation.management.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.management.alert.Alarm.Cause;
+import io.waystation.management.alert.Alarm.Kind;
+import io.waystation.management.alert.Setting;
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.state.H2Database;
+import io.waystation.management.state.KeyValueCache;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+final class LastBackupsTest {
+    private static final List<BrokerGroup> GROUPS =
+            List.of(group("g1", "single"), group("g2", "sync"));
+    private static final Cause FAILED = new Cause(Kind.BACKUP_FAILED, "g1");
+    private static final Cause OLD = new Cause(Kind.BACKUP_OLD, "g1");
+
+    private static BrokerGroup group(String name, String strategy) {
+        return new BrokerGroup(
+                name,
+                strategy,
+                "",
+                "",
+                List.of("n1"),
+                List.of(),
+                1,
+                BrokerGroup.Knowledge.SETTLED,
+                List.of());
+    }
+
+    @Test
+    void anAlarmIsThereUntilThereIsAGoodBackupThatIsNewEnough(@TempDir Path folder) {
+        try (H2Database database = ConsoleSynchronizer.openDatabase(folder.resolve("new"))) {
+            KeyValueCache shared = new KeyValueCache(database, Optional.empty());
+            assertEquals(Map.of(), LastBackups.find(shared.now(), GROUPS, hours(100)));
+            shared.change(seen -> Map.of(Setting.BACKUP_HOURS.key(), "24"));
+            assertEquals(Map.of(OLD, 0L), LastBackups.find(shared.now(), GROUPS, hours(100)));
+            LastBackups.ended(shared, "g1", true, hours(100));
+            assertEquals(Map.of(), LastBackups.find(shared.now(), GROUPS, hours(123)));
+            assertEquals(Map.of(OLD, 25L), LastBackups.find(shared.now(), GROUPS, hours(125)));
+            LastBackups.ended(shared, "g1", false, hours(110));
+            assertEquals(Map.of(FAILED, 0L), LastBackups.find(shared.now(), GROUPS, hours(111)));
+            LastBackups.ended(shared, "g1", true, hours(112));
+            assertEquals(Map.of(), LastBackups.find(shared.now(), GROUPS, hours(113)));
+        }
+    }
+
+    private static long hours(long count) {
+        return TimeUnit.HOURS.toMillis(count);
+    }
+}

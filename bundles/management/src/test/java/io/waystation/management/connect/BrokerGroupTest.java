@@ -1,0 +1,280 @@
+package io.waystation.management.connect;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.controller.GroupRecord;
+import io.waystation.controller.Registration;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.cluster.Drain;
+import io.waystation.management.cluster.HandOver;
+import io.waystation.management.cluster.ReplicaChange;
+import io.waystation.management.cluster.RestartEffect;
+import io.waystation.management.cluster.RestartEffect.Outcome;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+import io.waystation.spi.mastership.Era;
+import io.waystation.spi.mastership.LogEnd;
+import io.waystation.spi.mastership.Reach;
+import io.waystation.spi.mastership.ReplicaIdentity;
+import io.waystation.spi.mastership.ReplicaReport;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** What the controller and the replicas say, put together. */
+final class BrokerGroupTest {
+    private static final NodeId N1 = new NodeId("n1");
+    private static final NodeId N2 = new NodeId("n2");
+    private static final NodeId N3 = new NodeId("n3");
+    private static final Term TERM = Term.of(0, 0, 2);
+
+    /** n1 is master, n2 in sync, n3 behind and silent. */
+    private static BrokerGroup group() {
+        return GroupReader.decided(
+                record(Set.of(N1, N2)),
+                List.of(said("n1", "master", 900), said("n2", "slave", 700)));
+    }
+
+    private static GroupRecord record(Set<NodeId> inSync) {
+        return record(inSync, Map.of());
+    }
+
+    private static GroupRecord record(Set<NodeId> inSync, Map<String, String> options) {
+        ReplicaIdentity identity = new ReplicaIdentity("id", "disk", "boot", true, true);
+        Registration registration =
+                new Registration(1, 1, new ReplicaReport(identity, LogEnd.EMPTY), identity, false);
+        return new GroupRecord(
+                new GroupName("g1"),
+                List.of(N1, N2, N3),
+                7,
+                TERM,
+                N1,
+                GroupRecord.Phase.SETTLED,
+                inSync,
+                Set.of(),
+                Map.of(N1, registration, N2, registration, N3, registration),
+                null,
+                options,
+                Era.FIRST,
+                Reach.ANY);
+    }
+
+    private static ReplicaFacts said(String node, String role, long appended) {
+        return new ReplicaFacts(
+                node + ":10911",
+                Map.of(
+                        "waystation.node", node,
+                        "waystation.zone", "room-1",
+                        "waystation.role", role,
+                        "waystation.master", "n1",
+                        "waystation.term", Long.toString(TERM.value()),
+                        "waystation.inSync", "n1,n2",
+                        "waystation.strategy", "sync",
+                        "waystation.minInSync", "2",
+                        "waystation.committed", "600",
+                        "waystation.appended", Long.toString(appended)));
+    }
+
+    @Test
+    void theControllerSaysWhoIsMasterAndReplicasHowFarTheyAre() {
+        BrokerGroup group = group();
+        assertEquals("n1", group.master());
+        assertEquals("0.0.2", group.term());
+        assertEquals("sync", group.strategy());
+        assertEquals(2, group.minInSync());
+        assertEquals(
+                List.of(
+                        replica("n1", Replica.State.MASTER, true, 900, 0),
+                        replica("n2", Replica.State.SLAVE, true, 700, 200),
+                        new Replica(
+                                "n3",
+                                "",
+                                "",
+                                Replica.State.SILENT,
+                                false,
+                                false,
+                                false,
+                                false,
+                                -1,
+                                -1,
+                                -1)),
+                group.replicas());
+    }
+
+    private static Replica replica(
+            String node, Replica.State state, boolean inSync, long appended, long lagBytes) {
+        return new Replica(
+                node,
+                "room-1",
+                node + ":10911",
+                state,
+                inSync,
+                inSync,
+                false,
+                false,
+                600,
+                appended,
+                lagBytes);
+    }
+
+    @Test
+    void aGroupWithoutControllerIsWhatItsReplicaSays() {
+        BrokerGroup group = GroupReader.alone("g1", List.of(said("n1", "master", 900)));
+        assertEquals(BrokerGroup.Knowledge.ALONE, group.knowledge());
+        assertEquals("n1", group.master());
+        assertEquals(List.of("n1"), group.members());
+        assertFalse(HandOver.of(group, "n1").isPossible());
+    }
+
+    @Test
+    void ofReplicasThatElectByThemselvesTheMasterIsBelieved() {
+        BrokerGroup group =
+                GroupReader.alone(
+                        "g1", List.of(said("n2", "slave", 700), said("n1", "master", 900)));
+        assertEquals(List.of("n2", "n1"), group.members());
+        assertEquals(200, group.replicas().getFirst().lagBytes());
+    }
+
+    @Test
+    void aGroupWhoseReplicaIsSilentHasNoMaster() {
+        BrokerGroup group = GroupReader.alone("g1", List.of(new ReplicaFacts("h:10911", Map.of())));
+        assertEquals("", group.master());
+        assertEquals("", group.term());
+        assertEquals(Replica.State.SILENT, group.replicas().getFirst().state());
+    }
+
+    @Test
+    void onlyAReplicaThatIsInSyncAndAnswersTakesOver() {
+        BrokerGroup group = group();
+        assertTrue(HandOver.of(group, "n2").isPossible());
+        assertEquals("n1", HandOver.of(group, "n2").from());
+        refused(group, "n3", "n3 cannot become master of g1: it is not in sync; n1, n2 are");
+        refused(group, "n1", "n1 is master of g1 already");
+        refused(group, "n9", "n9 cannot become master of g1: it has no replica of it");
+        BrokerGroup silent =
+                GroupReader.decided(record(Set.of(N1, N2)), List.of(said("n1", "master", 900)));
+        refused(silent, "n2", "n2 cannot become master of g1: it does not answer");
+    }
+
+    @Test
+    void whereReplicasElectByThemselvesWhoFollowsCloselyTakesOver() {
+        BrokerGroup group =
+                GroupReader.selfElected(
+                        record(Set.of()),
+                        List.of(said("n2", "slave", 700), said("n1", "master", 900)));
+        assertEquals(BrokerGroup.Knowledge.SELF_ELECTED, group.knowledge());
+        assertEquals(List.of("n1", "n2", "n3"), group.members());
+        assertTrue(HandOver.of(group, "n2").isPossible());
+        refused(group, "n1", "n1 is master of g1 already");
+        refused(group, "n3", "n3 cannot become master of g1: it is not in sync; n1, n2 are");
+    }
+
+    @Test
+    void aNodeIsDrainedWhereAnotherReplicaCanTakeOver() {
+        assertEquals(
+                List.of(new HandOver("g1", "n1", "n2", "")), Drain.plan(List.of(group()), "n1"));
+        assertEquals(List.of(), Drain.plan(List.of(group()), "n2"));
+        assertEquals(List.of(), Drain.plan(List.of(group()), "n9"));
+        BrokerGroup drained =
+                GroupReader.decided(
+                        record(Set.of(N1, N2), Map.of("drained", "n2")),
+                        List.of(said("n1", "master", 900), said("n2", "slave", 700)));
+        refused(drained, "n2", "n2 cannot become master of g1: its node is drained");
+        assertFalse(drained.replicas().get(1).inDoubt());
+        assertEquals(
+                List.of("no other replica of group g1 could be master instead of n1"),
+                obstacles(drained, "n1"));
+    }
+
+    @Test
+    void aNodeIsDrainedWhereReplicasElectByThemselves() {
+        List<ReplicaFacts> said = List.of(said("n1", "master", 900), said("n2", "slave", 700));
+        BrokerGroup group = GroupReader.selfElected(record(Set.of()), said);
+        assertEquals(List.of(new HandOver("g1", "n1", "n2", "")), Drain.plan(List.of(group), "n1"));
+        BrokerGroup drained =
+                GroupReader.selfElected(record(Set.of(), Map.of("drained", "n2")), said);
+        refused(drained, "n2", "n2 cannot become master of g1: its node is drained");
+    }
+
+    @Test
+    void aReplicaIsRemovedWhereEnoughStayInSync() {
+        BrokerGroup all =
+                GroupReader.decided(
+                        record(Set.of(N1, N2, N3)),
+                        List.of(said("n1", "master", 900), said("n2", "slave", 700)));
+        assertEquals(
+                new ReplicaChange("g1", "n1", List.of("n2", "n3"), ""),
+                ReplicaChange.removing(all, "n1"));
+        assertEquals("", ReplicaChange.removing(group(), "n3").obstacle());
+        assertEquals(
+                "1 replicas of g1 would be in sync, and it takes writes from minInSync=2 on",
+                ReplicaChange.removing(group(), "n1").obstacle());
+        assertEquals(
+                "n9 has no replica of g1; n1, n2, n3 do",
+                ReplicaChange.removing(group(), "n9").obstacle());
+        BrokerGroup alone =
+                GroupReader.decided(record(Set.of(N1)), List.of(said("n1", "master", 900)));
+        assertEquals(
+                "nobody but n1 has all of g1 and answers",
+                ReplicaChange.removing(alone, "n1").obstacle());
+    }
+
+    @Test
+    void aReplicaIsAddedWhereThereIsNone() {
+        assertEquals(
+                new ReplicaChange("g1", "n4", List.of("n1", "n2", "n3", "n4"), ""),
+                ReplicaChange.adding(group(), "n4"));
+        assertEquals(
+                "n2 has a replica of g1 already", ReplicaChange.adding(group(), "n2").obstacle());
+    }
+
+    @Test
+    void whereReplicasElectByThemselvesMoreThanHalfStayInSync() {
+        BrokerGroup group =
+                GroupReader.selfElected(record(Set.of()), List.of(said("n1", "master", 900)));
+        assertTrue(ReplicaChange.adding(group, "n4").isPossible());
+        assertTrue(ReplicaChange.removing(group, "n3").isPossible());
+        assertEquals(
+                "only 1 of the other 2 replicas of g1 are in sync, and it takes more than half",
+                ReplicaChange.removing(group, "n2").obstacle());
+    }
+
+    private static List<String> obstacles(BrokerGroup group, String node) {
+        return Drain.plan(List.of(group), node).stream().map(HandOver::obstacle).toList();
+    }
+
+    private static void refused(BrokerGroup group, String to, String why) {
+        ManagementException refusal =
+                assertThrows(ManagementException.class, () -> HandOver.of(group, to).check());
+        assertEquals(Reason.INVALID, refusal.reason());
+        assertTrue(refusal.getMessage().startsWith(why), refusal.getMessage());
+    }
+
+    @Test
+    void aRestartIsNoticedByGroupsThatHaveTooFewOthers() {
+        BrokerGroup group = group();
+        assertEquals(effect(Outcome.TAKES_NOTHING, "n2"), RestartEffect.of(List.of(group), "n1"));
+        assertEquals(effect(Outcome.TAKES_NOTHING, ""), RestartEffect.of(List.of(group), "n2"));
+        assertEquals(effect(Outcome.GOES_ON, ""), RestartEffect.of(List.of(group), "n3"));
+        assertEquals(List.of(), RestartEffect.of(List.of(group), "n4"));
+        BrokerGroup enough =
+                GroupReader.decided(
+                        record(Set.of(N1, N2), Map.of("minInSync", "1")),
+                        List.of(said("n1", "master", 900), said("n2", "slave", 700)));
+        assertEquals(effect(Outcome.HANDS_OVER, "n2"), RestartEffect.of(List.of(enough), "n1"));
+        BrokerGroup alone = GroupReader.alone("g1", List.of(said("n1", "master", 900)));
+        assertEquals(effect(Outcome.IS_AWAY, ""), RestartEffect.of(List.of(alone), "n1"));
+    }
+
+    private static List<RestartEffect> effect(Outcome outcome, String next) {
+        return List.of(new RestartEffect("g1", outcome, next));
+    }
+}

@@ -1,0 +1,79 @@
+package io.waystation.management.metrics;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.management.connect.ReplicaFacts;
+import io.waystation.management.messaging.ZoneTraffic;
+import io.waystation.management.messaging.ZoneTraffic.Share;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+
+final class MeasurementsTest {
+
+    private static ReplicaFacts said(String node, String role, long appended) {
+        return new ReplicaFacts(
+                node + ":10911",
+                Map.of(
+                        "putTps", role.equals("master") ? "12.50 3.00 1.00" : "0.00 0.00 0.00",
+                        "getTransferredTps", "2.00 0.00 0.00",
+                        "commitLogDiskRatio", "0.25",
+                        "waystation.heapRatio", "0.5",
+                        "waystation.latencyMs", "1.5",
+                        "waystation.node", node,
+                        "waystation.role", role,
+                        "waystation.term", "7",
+                        "waystation.appended", Long.toString(appended)));
+    }
+
+    @Test
+    void countsWhatStaysInItsZone() {
+        assertEquals(
+                List.of(
+                        new ZoneTraffic("t", "east", new Share(9, 10), new Share(0, 3)),
+                        new ZoneTraffic("t", "west", new Share(0, 4), Share.NONE)),
+                ZoneTraffic.of(
+                        List.of(
+                                new ReplicaFacts(
+                                        "n1", Map.of("waystation.zone", "East", "t@east", "9 0")),
+                                new ReplicaFacts(
+                                        "n2",
+                                        Map.of(
+                                                "waystation.zone", "north",
+                                                "t@east", "1 3",
+                                                "t@west", "4 0")),
+                                ReplicaFacts.NONE)));
+        assertEquals(99, new Share(999, 1_000).percent());
+    }
+
+    @Test
+    void takesThemFromWhatReplicasSay() {
+        Measurements measurements = new Measurements();
+        ReplicaFacts silent = new ReplicaFacts("n3:10911", Map.of());
+        Map<Series, Double> first =
+                measurements.take(
+                        0,
+                        Map.of(
+                                "g1",
+                                List.of(
+                                        said("n1", "slave", 700),
+                                        said("n2", "master", 900),
+                                        silent)));
+        assertEquals(
+                Map.of(
+                        new Series(Measure.MESSAGES_IN, "g1"), 12.5,
+                        new Series(Measure.MESSAGES_OUT, "g1"), 4.0,
+                        new Series(Measure.LATENCY, "g1"), 1.5,
+                        new Series(Measure.LAG, "g1@n1"), 200.0,
+                        new Series(Measure.DISK, "n1"), 25.0,
+                        new Series(Measure.DISK, "n2"), 25.0,
+                        new Series(Measure.HEAP, "n1"), 50.0,
+                        new Series(Measure.HEAP, "n2"), 50.0),
+                first);
+        Map<Series, Double> second =
+                measurements.take(10_000, Map.of("g1", List.of(said("n2", "master", 2_900))));
+        assertEquals(200.0, second.get(new Series(Measure.BYTES_IN, "g1")));
+    }
+}

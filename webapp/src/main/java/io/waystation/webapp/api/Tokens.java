@@ -1,0 +1,72 @@
+package io.waystation.webapp.api;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.service.Operator;
+
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Who signed in through the HTTP API. A token lasts half an hour after its last use, at most until
+ * the node stops, and there are at most {@value #TOKENS_MAX}: the one unused for longest goes
+ * first. Any thread.
+ */
+final class Tokens {
+
+    static final int TOKENS_MAX = 1_000;
+
+    private static final long IDLE_NS_MAX = TimeUnit.MINUTES.toNanos(30);
+    private static final int TOKEN_BYTES = 32;
+
+    private record Use(Operator operator, long usedAtNs) {}
+
+    private final SecureRandom random = new SecureRandom();
+    private final Map<String, Use> entries =
+            new LinkedHashMap<>(16, 0.75f, true) {
+                private static final long serialVersionUID = 1;
+
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<String, Use> eldest) {
+                    return size() > TOKENS_MAX;
+                }
+            };
+
+    String begin(Operator operator) {
+        byte[] bytes = new byte[TOKEN_BYTES];
+        random.nextBytes(bytes);
+        String token = HexFormat.of().formatHex(bytes);
+        synchronized (entries) {
+            entries.put(token, new Use(operator, System.nanoTime()));
+        }
+        return token;
+    }
+
+    /**
+     * @throws ManagementException NOT_SIGNED_IN when there is no such token (any more)
+     */
+    Operator operator(String token) {
+        synchronized (entries) {
+            Use entry = entries.get(token);
+            if (entry != null && System.nanoTime() - entry.usedAtNs() < IDLE_NS_MAX) {
+                entries.put(token, new Use(entry.operator(), System.nanoTime()));
+                return entry.operator();
+            }
+        }
+        throw new ManagementException(
+                Reason.NOT_SIGNED_IN, "there is no such token: POST /api/v1/session");
+    }
+
+    void end(String token) {
+        Use ended;
+        synchronized (entries) {
+            ended = entries.remove(token);
+        }
+        if (ended != null) {
+            ended.operator().signOut();
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.waystation.webapp.ui.cluster;
+
+import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
+import com.vaadin.flow.component.select.Select;
+import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.config.ConfigurationPlan;
+import io.waystation.management.config.ConfigurationRevision;
+import io.waystation.management.config.ConfigurationRevision.Difference;
+import io.waystation.management.config.ConfigurationState.Entry;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.MainLayout;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/** Revisions of the configuration document, what lies between two of them, and the way back. */
+@Route(value = "configuration", layout = MainLayout.class)
+public final class ConfigurationView extends ConsoleView {
+
+    private static final long serialVersionUID = 1;
+
+    private final Grid<ConfigurationRevision> history = new Grid<>();
+    private final Select<Long> from = revision("from");
+    private final Select<Long> to = revision("to");
+    private final Grid<Difference> difference = differences("difference");
+
+    public ConfigurationView() {
+        super("configuration.title");
+        configureHistory();
+        addToBar(button("refresh", this::refresh));
+        action(Action.CHANGE_CONFIGURATION, "change", this::change);
+        action(
+                Action.CHANGE_CONFIGURATION,
+                "roll-back",
+                () -> withChosen(history, this::previewRollBack));
+        from.addValueChangeListener(event -> attempt(this::compare));
+        to.addValueChangeListener(event -> attempt(this::compare));
+        add(history, new HorizontalLayout(from, to), difference);
+    }
+
+    private void configureHistory() {
+        history.setId("history");
+        history.addColumn(ConfigurationRevision::number)
+                .setHeader(getTranslation("configuration.revision"));
+        history.addColumn(revision -> Instant.ofEpochMilli(revision.timeMs()).toString())
+                .setHeader(getTranslation("audit.at"));
+        history.addColumn(ConfigurationRevision::author).setHeader(getTranslation("audit.who"));
+        history.addColumn(revision -> revision.rolledBackTo() < 0 ? "–" : revision.rolledBackTo())
+                .setHeader(getTranslation("configuration.asRevision"));
+        history.addColumn(ConfigurationRevision::changesText)
+                .setHeader(getTranslation("configuration.changes"));
+        widen(history);
+        history.asSingleSelect()
+                .addValueChangeListener(
+                        event -> {
+                            if (event.getValue() != null) {
+                                from.setValue(event.getValue().number() - 1);
+                                to.setValue(event.getValue().number());
+                            }
+                        });
+    }
+
+    private Select<Long> revision(String id) {
+        Select<Long> select = new Select<>();
+        select.setId(id);
+        select.setLabel(getTranslation("configuration." + id));
+        return select;
+    }
+
+    private Grid<Difference> differences(String id) {
+        Grid<Difference> grid = new Grid<>();
+        grid.setId(id);
+        grid.setAllRowsVisible(true);
+        grid.addColumn(Difference::key).setHeader(getTranslation("configuration.key"));
+        grid.addColumn(each -> orNone(each.before()))
+                .setHeader(getTranslation("configuration.before"));
+        grid.addColumn(each -> orNone(each.after()))
+                .setHeader(getTranslation("configuration.after"));
+        widen(grid);
+        return grid;
+    }
+
+    private static String orNone(String value) {
+        return value.isEmpty() ? "–" : value;
+    }
+
+    private void compare() {
+        difference.setItems(
+                from.getValue() == null || to.getValue() == null
+                        ? List.of()
+                        : operator().configuration().difference(from.getValue(), to.getValue()));
+    }
+
+    private void change() {
+        TextField value = new TextField(getTranslation("configuration.value"));
+        value.setId("value");
+        value.setPlaceholder(getTranslation("configuration.unset"));
+        Paragraph now = new Paragraph();
+        now.addClassName("narrow");
+        Select<Entry> key = new Select<>();
+        key.setId("key");
+        key.setLabel(getTranslation("configuration.key"));
+        key.setItemLabelGenerator(Entry::key);
+        key.setItems(operator().configuration().state().entries());
+        key.addValueChangeListener(
+                event -> {
+                    Entry entry = event.getValue();
+                    value.setValue(entry.desired());
+                    value.setHelperText(entry.legal());
+                    now.setText(
+                            getTranslation(
+                                    "configuration.now", entry.description(), actual(entry)));
+                });
+        key.setValue(key.getListDataView().getItem(0));
+        new Form(this, getTranslation("configuration.change"))
+                .with(key, now, value)
+                .open(
+                        "button.preview",
+                        () -> previewChange(key.getValue().key(), value.getValue().strip()));
+    }
+
+    private static String actual(Entry entry) {
+        return entry.actual().entrySet().stream()
+                .map(node -> node.getKey() + ": " + orNone(node.getValue()))
+                .collect(Collectors.joining(", "));
+    }
+
+    private void previewChange(String key, String value) {
+        Map<String, String> change = Map.of(key, value);
+        ConfigurationPlan plan = operator().configuration().plan(change);
+        preview(
+                getTranslation("configuration.change"),
+                plan,
+                "button.save",
+                () -> operator().configuration().change(plan.seenRevision(), change));
+    }
+
+    private void previewRollBack(ConfigurationRevision chosen) {
+        long revision = chosen.number();
+        ConfigurationPlan plan = operator().configuration().planRollBack(revision);
+        preview(
+                getTranslation("configuration.rollBack", Long.toString(revision)),
+                plan,
+                "button.roll-back",
+                () -> operator().configuration().rollBack(plan.seenRevision(), revision));
+    }
+
+    /**
+     * @param work answers the revision that it makes
+     */
+    private void preview(
+            String title, ConfigurationPlan plan, String submitKey, LongSupplier work) {
+        Grid<Difference> preview = differences("preview");
+        preview.setItems(plan.changes());
+        new Form(this, title)
+                .with(preview)
+                .with(plan.effects().stream().map(Paragraph::new).toArray(Component[]::new))
+                .open(
+                        submitKey,
+                        () -> {
+                            long unused = work.getAsLong();
+                        });
+    }
+
+    @Override
+    public void refresh() {
+        List<ConfigurationRevision> revisions = operator().configuration().history();
+        history.setItems(revisions);
+        // Beside those that are kept, the document before the first of them.
+        List<Long> numbers =
+                revisions.isEmpty()
+                        ? List.of()
+                        : LongStream.rangeClosed(
+                                        revisions.getLast().number() - 1,
+                                        revisions.getFirst().number())
+                                .boxed()
+                                .toList()
+                                .reversed();
+        from.setItems(numbers);
+        to.setItems(numbers);
+        difference.setItems(List.of());
+    }
+}

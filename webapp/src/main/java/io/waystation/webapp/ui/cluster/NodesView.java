@@ -1,0 +1,249 @@
+package io.waystation.webapp.ui.cluster;
+
+import com.vaadin.flow.component.UI;
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.component.textfield.TextArea;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.cluster.HandOver;
+import io.waystation.management.cluster.Node;
+import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.LiveView;
+import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.RestartScreen;
+import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.setup.SetupWizardView;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Nodes of the cluster, and what each of them does. */
+@Route(value = "nodes", layout = MainLayout.class)
+public final class NodesView extends LiveView<List<Node>> {
+
+    private static final long serialVersionUID = 1;
+
+    private final Rows<Node> nodes = new Rows<>(Node::id);
+    private final Grid<Node> grid = new Grid<>(nodes);
+
+    public NodesView() {
+        super("nodes.title");
+        grid.setId("nodes");
+        grid.addColumn(this::name).setHeader(getTranslation("nodes.node"));
+        grid.addComponentColumn(this::state).setHeader(getTranslation("overview.state"));
+        grid.addColumn(node -> list(node.mastered())).setHeader(getTranslation("nodes.mastered"));
+        grid.addColumn(node -> list(node.hosted())).setHeader(getTranslation("nodes.hosted"));
+        grid.addColumn(this::vote).setHeader(getTranslation("nodes.controller"));
+        grid.addColumn(node -> list(node.roles())).setHeader(getTranslation("nodes.roles"));
+        grid.addColumn(Node::zone).setHeader(getTranslation("nodes.zone"));
+        grid.addColumn(Node::address).setHeader(getTranslation("nodes.address"));
+        grid.addColumn(Node::version).setHeader(getTranslation("plugins.version"));
+        grid.addColumn(NodesView::started).setHeader(getTranslation("nodes.started"));
+        widen(grid);
+        action(Action.DRAIN_NODE, "drain", () -> withChosen(grid, this::drain));
+        action(Action.UNDRAIN_NODE, "undrain", () -> withChosen(grid, this::undrain));
+        action(Action.RESTART_NODE, "restart", () -> withChosen(grid, this::restart));
+        if (CurrentUser.ifAny() != null && operator().setup().isAlone()) {
+            action(
+                    Action.SET_UP_NODE,
+                    "set-up",
+                    () -> UI.getCurrent().navigate(SetupWizardView.class));
+        } else {
+            action(Action.HAND_OVER, "balance", this::balance);
+            action(Action.ADD_VOTER, "add-voter", () -> VoterForm.ADD.open(this));
+            action(Action.REMOVE_VOTER, "remove-voter", () -> VoterForm.REMOVE.open(this));
+            action(Action.INVITE_NODE, "invite", this::invite);
+        }
+        if (CurrentUser.ifAny() != null
+                && operator().upgrades().status(List.of()).needsFinalization()) {
+            action(Action.FINALIZE_UPGRADE, "finalize-upgrade", () -> UpgradeForm.open(this));
+        }
+        add(grid);
+    }
+
+    private static boolean isThis(Node node) {
+        return node.id().equals(CurrentUser.management().nodeId());
+    }
+
+    private String name(Node node) {
+        return isThis(node) ? getTranslation("nodes.this", node.id()) : node.id();
+    }
+
+    private Span state(Node node) {
+        String state = getTranslation("node." + node.state());
+        Span badge = new Span(node.drained() ? getTranslation("node.drained", state) : state);
+        String theme =
+                switch (node.state()) {
+                    case UP -> "success";
+                    case SILENT -> "error";
+                    case UNKNOWN -> "contrast";
+                };
+        badge.getElement().getThemeList().addAll(List.of("badge", theme));
+        badge.setId("state-" + node.id());
+        return badge;
+    }
+
+    private String vote(Node node) {
+        return node.leader()
+                ? getTranslation("nodes.leader")
+                : node.voter() ? getTranslation("nodes.voter") : "–";
+    }
+
+    private static String started(Node node) {
+        return node.startedMs() == 0
+                ? "–"
+                : Instant.ofEpochMilli(node.startedMs()).truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    private static String list(List<String> names) {
+        return names.isEmpty() ? "–" : String.join(", ", names);
+    }
+
+    /** What a dialog says before anything is done. */
+    private static Div preview(String first, Stream<String> more) {
+        Div preview = new Div();
+        preview.setId("preview");
+        preview.addClassName("narrow");
+        Stream.concat(Stream.of(first), more).map(Paragraph::new).forEach(preview::add);
+        return preview;
+    }
+
+    private void drain(Node node) {
+        List<HandOver> planned = operator().nodes().previewDrain(node.id());
+        Stream<String> means =
+                planned.isEmpty()
+                        ? Stream.of(getTranslation("nodes.drainNothing"))
+                        : planned.stream().map(this::preview);
+        Operator operator = operator();
+        new Form(this, getTranslation("nodes.drain", node.id()))
+                .with(preview(getTranslation("nodes.drainHelp", node.id()), means))
+                .open(
+                        "button.drain",
+                        () ->
+                                inBackground(
+                                        () -> checkAll(operator.nodes().drain(node.id())),
+                                        getTranslation("nodes.drained", node.id())));
+    }
+
+    private String preview(HandOver handOver) {
+        return handOver.isPossible()
+                ? getTranslation(
+                        "nodes.drainHandsOver", handOver.group(), handOver.from(), handOver.to())
+                : handOver.obstacle();
+    }
+
+    /** It takes some seconds; the first group that was not handed over by then is told. */
+    private static void checkAll(List<HandOver> done) {
+        done.stream()
+                .filter(each -> !each.isPossible())
+                .findFirst()
+                .ifPresent(
+                        late -> {
+                            throw new ManagementException(
+                                    Reason.FAILED, late.group() + ": " + late.obstacle());
+                        });
+    }
+
+    private void balance() {
+        List<HandOver> planned = operator().nodes().previewBalance();
+        if (planned.isEmpty()) {
+            tell(getTranslation("nodes.balanced"));
+            return;
+        }
+        Operator operator = operator();
+        new Form(this, getTranslation("button.balance"))
+                .with(
+                        preview(
+                                getTranslation("nodes.balanceHelp"),
+                                planned.stream().map(this::preview)))
+                .open(
+                        "button.balance",
+                        () ->
+                                inBackground(
+                                        () -> {
+                                            List<HandOver> done = new ArrayList<>();
+                                            operator.nodes().balance(done::add);
+                                            checkAll(done);
+                                        },
+                                        getTranslation("nodes.balanced")));
+    }
+
+    private void invite() {
+        TextArea text = new TextArea();
+        text.setId("invitation");
+        text.setValue(operator().setup().invite());
+        text.setReadOnly(true);
+        new Form(this, getTranslation("button.invite"))
+                .with(new Paragraph(getTranslation("nodes.inviteHelp")), text)
+                .open("button.close", () -> {});
+    }
+
+    private void undrain(Node node) {
+        Paragraph preview = new Paragraph(getTranslation("nodes.undrainHelp", node.id()));
+        preview.setId("preview");
+        preview.addClassName("narrow");
+        new Form(this, getTranslation("nodes.undrain", node.id()))
+                .with(preview)
+                .open(
+                        "button.undrain",
+                        () -> {
+                            operator().nodes().undrain(node.id());
+                            tell(getTranslation("nodes.undrained", node.id()));
+                        });
+    }
+
+    private void restart(Node node) {
+        new Form(this, getTranslation("nodes.restart", node.id()))
+                .with(preview(getTranslation("nodes.restartHelp", node.id()), effects(node)))
+                .open("button.restart", () -> restartNow(node));
+    }
+
+    /** One can restart a node also when nobody knows what that means for its groups. */
+    private Stream<String> effects(Node node) {
+        try {
+            return operator().nodes().previewRestart(node.id()).stream()
+                    .map(
+                            effect ->
+                                    getTranslation(
+                                            "restart." + effect.outcome(),
+                                            effect.group(),
+                                            node.id(),
+                                            effect.next()));
+        } catch (ManagementException e) {
+            if (e.reason() != Reason.FAILED) {
+                throw e;
+            }
+            return Stream.of(getTranslation("restart.unknown", e.getMessage()));
+        }
+    }
+
+    private void restartNow(Node node) {
+        if (isThis(node)) {
+            RestartScreen.begin(this, "/nodes");
+        } else {
+            operator().nodes().restart(node.id());
+            tell(getTranslation("nodes.restarts", node.id()));
+        }
+    }
+
+    @Override
+    public List<Node> look(Operator operator) {
+        return operator.nodes().list();
+    }
+
+    @Override
+    public void show(List<Node> seen) {
+        nodes.show(seen);
+    }
+}

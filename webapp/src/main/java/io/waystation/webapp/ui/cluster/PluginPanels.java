@@ -1,0 +1,64 @@
+package io.waystation.webapp.ui.cluster;
+
+import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.H3;
+import com.vaadin.flow.component.html.Paragraph;
+
+import io.waystation.management.plugin.PluginPanel;
+import io.waystation.webapp.ui.ConsoleView;
+
+import java.util.List;
+
+/** What plugins show of themselves, below each other: all of it as text, never as HTML. */
+final class PluginPanels extends Div {
+
+    private static final long serialVersionUID = 1;
+
+    PluginPanels() {
+        setId("panels");
+        setWidthFull();
+    }
+
+    void show(List<PluginPanel> panels) {
+        removeAll();
+        panels.forEach(this::add);
+    }
+
+    private void add(PluginPanel panel) {
+        if (!panel.problem().isEmpty()) {
+            add(
+                    new H3(panel.plugin()),
+                    new Paragraph(
+                            getTranslation(
+                                    "plugins.panelProblem",
+                                    ConsoleView.beginning(panel.problem()))));
+            return;
+        }
+        add(new H3(ConsoleView.beginning(panel.title()) + " – " + panel.plugin()));
+        panel.parts().forEach(part -> add(component(part)));
+        if (panel.isCut()) {
+            add(new Paragraph(getTranslation("plugins.panelCut")));
+        }
+    }
+
+    private static Component component(PluginPanel.Part part) {
+        return switch (part) {
+            case PluginPanel.Text(String text) -> new Paragraph(text);
+            case PluginPanel.Table table -> grid(table);
+        };
+    }
+
+    private static Grid<List<String>> grid(PluginPanel.Table table) {
+        Grid<List<String>> grid = new Grid<>();
+        for (int i = 0; i < table.header().size(); i++) {
+            int column = i;
+            grid.addColumn(row -> row.get(column)).setHeader(table.header().get(column));
+        }
+        ConsoleView.widen(grid);
+        grid.setAllRowsVisible(true);
+        grid.setItems(table.rows());
+        return grid;
+    }
+}

@@ -1,0 +1,103 @@
+package io.waystation.webapp.ui.cluster;
+
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.component.upload.Upload;
+import com.vaadin.flow.router.Route;
+import com.vaadin.flow.server.streams.UploadHandler;
+
+import io.waystation.management.Action;
+import io.waystation.management.plugin.Plugin;
+import io.waystation.management.plugin.PluginFile;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.MainLayout;
+
+/** What was dropped in: its state, what it shows of itself, and a new one by upload. */
+@Route(value = "plugins", layout = MainLayout.class)
+public final class PluginsView extends ConsoleView {
+
+    private static final long serialVersionUID = 1;
+
+    private final Grid<Plugin> grid = new Grid<>();
+    private final PluginPanels panels = new PluginPanels();
+
+    public PluginsView() {
+        super("plugins.title");
+        grid.setId("plugins");
+        grid.addColumn(Plugin::symbolicName).setHeader(getTranslation("plugins.name"));
+        grid.addColumn(Plugin::version).setHeader(getTranslation("plugins.version"));
+        grid.addComponentColumn(PluginsView::state).setHeader(getTranslation("plugins.state"));
+        grid.addColumn(Plugin::file).setHeader(getTranslation("plugins.file"));
+        grid.addColumn(Plugin::sha256).setHeader("SHA-256");
+        addToBar(button("refresh", this::refresh));
+        action(Action.START_PLUGIN, "start-plugin", () -> withChosen(grid, this::start));
+        action(Action.STOP_PLUGIN, "stop-plugin", () -> withChosen(grid, this::stop));
+        action(Action.REMOVE_PLUGIN, "remove-plugin", () -> withChosen(grid, this::remove));
+        grid.setAllRowsVisible(true);
+        add(grid);
+        if (CurrentUser.ifAny() != null && operator().may(Action.INSTALL_PLUGIN)) {
+            add(upload());
+        }
+        add(panels);
+    }
+
+    private static Span state(Plugin plugin) {
+        Span state = new Span(plugin.state());
+        state.setId("state-" + plugin.symbolicName());
+        return state;
+    }
+
+    private Upload upload() {
+        Upload upload =
+                new Upload(UploadHandler.inMemory((facts, bytes) -> attempt(() -> ask(bytes))));
+        upload.setId("upload");
+        upload.setMaxFileSize(PluginFile.BYTES_MAX);
+        return upload;
+    }
+
+    /** Shows what it is before it is installed. */
+    private void ask(byte[] jar) {
+        PluginFile file = operator().plugins().previewInstall(jar);
+        Paragraph sum = new Paragraph("SHA-256 " + file.sha256());
+        sum.setId("sha256");
+        new Form(this, getTranslation("plugins.install", file.symbolicName(), file.version()))
+                .with(sum, new Paragraph(getTranslation("plugins.imports", file.imports())))
+                .open(
+                        "button.install",
+                        () -> {
+                            operator().plugins().install(jar);
+                            tell(getTranslation("plugins.installed"));
+                        });
+    }
+
+    private void start(Plugin plugin) {
+        operator().plugins().start(plugin);
+        refresh();
+    }
+
+    private void stop(Plugin plugin) {
+        confirm(
+                getTranslation("plugins.stop", plugin.symbolicName()),
+                getTranslation("plugins.stopHelp"),
+                () -> {
+                    operator().plugins().stop(plugin);
+                    refresh();
+                });
+    }
+
+    private void remove(Plugin plugin) {
+        confirm(
+                getTranslation("plugins.remove", plugin.symbolicName()),
+                getTranslation("plugins.removeHelp"),
+                () -> operator().plugins().remove(plugin));
+    }
+
+    @Override
+    public void refresh() {
+        grid.setItems(operator().plugins().list());
+        panels.show(operator().plugins().panels());
+    }
+}

@@ -1,0 +1,43 @@
+package io.waystation.webapp.ui.cluster;
+
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.textfield.TextField;
+
+import io.waystation.management.upgrade.Upgrade;
+import io.waystation.management.upgrade.Upgrades;
+import io.waystation.webapp.api.UpgradeApi;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Form;
+
+import java.util.List;
+
+/** The dialog that previews and finalizes an upgrade. */
+final class UpgradeForm {
+
+    private UpgradeForm() {}
+
+    static void open(ConsoleView view) {
+        Upgrades upgrades = view.operator().upgrades();
+        Upgrade upgrade = upgrades.status(List.of());
+        Div preview =
+                new Div(
+                        new Paragraph(
+                                view.getTranslation("upgrade.help", upgrade.supportedLevel())));
+        preview.setId("preview");
+        preview.addClassName("narrow");
+        upgrade.blockers().stream().map(Paragraph::new).forEach(preview::add);
+        TextField retired = new TextField(view.getTranslation("upgrade.retired"));
+        retired.setVisible(!upgrade.nodes().stream().allMatch(Upgrade.Member::reachable));
+        Runnable submit =
+                () -> {
+                    List<String> ignored = UpgradeApi.split(retired.getValue());
+                    view.inBackground(
+                            () -> upgrades.finalizeUpgrade(ignored),
+                            view.getTranslation("upgrade.done"));
+                };
+        new Form(view, view.getTranslation("button.finalize-upgrade"))
+                .with(preview, retired)
+                .open("button.finalize-upgrade", submit);
+    }
+}

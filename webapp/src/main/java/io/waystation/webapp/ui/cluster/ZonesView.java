@@ -1,0 +1,128 @@
+package io.waystation.webapp.ui.cluster;
+
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.cluster.Zone;
+import io.waystation.management.connect.Topic;
+import io.waystation.management.messaging.ZoneTraffic;
+import io.waystation.management.messaging.ZoneTraffic.Share;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.MainLayout;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Zones: who stands where, and which topics keep their traffic in them. */
+@Route(value = "zones", layout = MainLayout.class)
+public final class ZonesView extends ConsoleView {
+
+    private static final long serialVersionUID = 1;
+
+    private final Grid<Zone> zones = new Grid<>();
+    private final Grid<Topic> topics = new Grid<>();
+    private transient List<ZoneTraffic> traffic = List.of();
+
+    public ZonesView() {
+        super("zones.title");
+        zones.setId("zones");
+        zones.setAllRowsVisible(true);
+        zones.addColumn(zone -> orNone(zone.name())).setHeader(getTranslation("nodes.zone"));
+        zones.addColumn(zone -> list(zone.nodes())).setHeader(getTranslation("nodes.title"));
+        zones.addColumn(zone -> list(zone.mastered())).setHeader(getTranslation("zones.mastered"));
+        zones.addColumn(zone -> list(zone.networks())).setHeader(getTranslation("zones.networks"));
+        addShares(zones, zone -> counted -> counted.zone().equalsIgnoreCase(zone.name()));
+        widen(zones);
+        topics.setId("topics");
+        topics.addColumn(Topic::name).setHeader(getTranslation("topics.name")).setSortable(true);
+        topics.addColumn(topic -> getTranslation(topic.localFirst() ? "yes" : "no"))
+                .setHeader(getTranslation("zones.localFirst"))
+                .setSortable(true);
+        addShares(topics, topic -> counted -> counted.topic().equals(topic.name()));
+        addToBar(button("refresh", this::refresh));
+        action(Action.CHANGE_LOCAL_FIRST, "local-first", () -> withChosen(topics, this::preview));
+        action(
+                Action.CHANGE_NETWORKS,
+                "change-networks",
+                () -> withChosen(zones, zone -> new NetworksForm(this, zone).open()));
+        add(zones, new Paragraph(getTranslation("zones.help")), topics);
+    }
+
+    /** Columns that say how much of a line's traffic stayed in its zone. */
+    private <T> void addShares(Grid<T> grid, Function<T, Predicate<ZoneTraffic>> ofLine) {
+        grid.addColumn(line -> share(ofLine.apply(line), ZoneTraffic::written))
+                .setHeader(getTranslation("zones.written"));
+        grid.addColumn(line -> share(ofLine.apply(line), ZoneTraffic::read))
+                .setHeader(getTranslation("zones.read"));
+    }
+
+    /** In all, and for each zone where there are several. */
+    private String share(Predicate<ZoneTraffic> ofLine, Function<ZoneTraffic, Share> way) {
+        Map<String, Share> byZone = new TreeMap<>();
+        traffic.stream()
+                .filter(ofLine)
+                .filter(counted -> way.apply(counted).all() > 0)
+                .forEach(counted -> byZone.merge(counted.zone(), way.apply(counted), Share::and));
+        String all =
+                byZone.values().stream().reduce(Share::and).map(ZonesView::percent).orElse("–");
+        return byZone.size() < 2
+                ? all
+                : byZone.entrySet().stream()
+                        .map(zone -> zone.getKey() + " " + percent(zone.getValue()))
+                        .collect(Collectors.joining(", ", all + " (", ")"));
+    }
+
+    private static String percent(Share share) {
+        return share.percent() + " %";
+    }
+
+    private static String orNone(String text) {
+        return text.isEmpty() ? "–" : text;
+    }
+
+    private static String list(List<String> names) {
+        return orNone(String.join(", ", names));
+    }
+
+    private void preview(Topic topic) {
+        boolean isOn = !topic.localFirst();
+        Div preview = new Div();
+        preview.setId("preview");
+        preview.addClassName("narrow");
+        if (isOn) {
+            operator()
+                    .topics()
+                    .previewLocalFirst()
+                    .forEach(zone -> preview.add(new Paragraph(writes(zone))));
+        }
+        preview.add(new Paragraph(getTranslation(isOn ? "zones.reads" : "zones.everywhere")));
+        new Form(this, getTranslation(isOn ? "zones.on" : "zones.off", topic.name()))
+                .with(preview)
+                .open(
+                        "button.local-first",
+                        () -> {
+                            Topic unused = operator().topics().localFirst(topic.name(), isOn);
+                        });
+    }
+
+    private String writes(Zone zone) {
+        return zone.mastered().isEmpty()
+                ? getTranslation("zones.writesToAll", zone.name())
+                : getTranslation("zones.writes", zone.name(), list(zone.mastered()));
+    }
+
+    @Override
+    public void refresh() {
+        traffic = operator().topics().zoneTraffic();
+        zones.setItems(operator().zones().list());
+        topics.setItems(operator().topics().list(false));
+    }
+}

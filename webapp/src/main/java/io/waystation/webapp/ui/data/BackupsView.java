@@ -1,0 +1,178 @@
+package io.waystation.webapp.ui.data;
+
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.backup.BackupRun;
+import io.waystation.management.backup.Backups;
+import io.waystation.management.backup.RestorePlan;
+import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.LiveView;
+import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.RestartScreen;
+import io.waystation.webapp.ui.Rows;
+
+import java.time.Instant;
+import java.util.List;
+
+/** Backups of this node: a new one, whether one is whole, and the way back to it. */
+@Route(value = "backups", layout = MainLayout.class)
+public final class BackupsView extends LiveView<List<BackupRun>> {
+
+    private static final long serialVersionUID = 1;
+
+    private static final long KIB = 1024;
+
+    private final Rows<BackupRun> runs = new Rows<>(run -> Long.toString(run.id()));
+    private final Grid<BackupRun> grid = new Grid<>(runs);
+
+    public BackupsView() {
+        super("backups.title");
+        grid.setId("backups");
+        grid.addColumn(run -> getTranslation("backup." + run.kind()))
+                .setHeader(getTranslation("backups.what"));
+        grid.addColumn(BackupRun::group).setHeader(getTranslation("overview.group"));
+        grid.addComponentColumn(this::state).setHeader(getTranslation("overview.state"));
+        grid.addColumn(BackupsView::progress).setHeader(getTranslation("backups.copied"));
+        grid.addColumn(run -> time(run.startedMs())).setHeader(getTranslation("backups.started"));
+        grid.addColumn(BackupRun::durationMs).setHeader(getTranslation("backups.duration"));
+        grid.addColumn(run -> numberOrNone(run.position()))
+                .setHeader(getTranslation("backups.position"));
+        grid.addColumn(run -> numberOrNone(run.messages()))
+                .setHeader(getTranslation("messages.title"));
+        grid.addColumn(BackupRun::folder).setHeader(getTranslation("backups.folder"));
+        grid.addColumn(BackupRun::failure).setHeader(getTranslation("backups.failure"));
+        widen(grid);
+        action(Action.CREATE_BACKUP, "create-backup", this::create);
+        action(Action.CHECK_BACKUP, "check-backup", this::check);
+        action(Action.RESTORE_BACKUP, "restore-backup", this::restore);
+        add(grid, new Paragraph(getTranslation("backups.help")));
+    }
+
+    private Span state(BackupRun run) {
+        Span badge = new Span(getTranslation("backup." + run.state()));
+        String theme =
+                switch (run.state()) {
+                    case DONE -> "success";
+                    case FAILED -> "error";
+                    case WAITING, RUNNING -> "contrast";
+                };
+        badge.getElement().getThemeList().addAll(List.of("badge", theme));
+        return badge;
+    }
+
+    private static String progress(BackupRun run) {
+        return run.bytesDone() / KIB + " / " + run.bytesTotal() / KIB;
+    }
+
+    private static String time(long ms) {
+        return Instant.ofEpochMilli(ms / 1000 * 1000).toString();
+    }
+
+    private static String numberOrNone(long number) {
+        return number == 0 ? "–" : Long.toString(number);
+    }
+
+    private void create() {
+        TextField group = new TextField(getTranslation("overview.group"));
+        group.setId("backup-group");
+        group.setHelperText(getTranslation("backups.groupHelp", Backups.ALL));
+        group.setValue(Backups.ALL);
+        TextField folder = folder("backups.folderHelp");
+        new Form(this, getTranslation("button.create-backup"))
+                .with(group, folder)
+                .open(
+                        "button.create-backup",
+                        () ->
+                                operator()
+                                        .backups()
+                                        .create(
+                                                group.getValue().strip(),
+                                                folder.getValue().strip()));
+    }
+
+    private TextField folder(String help) {
+        TextField folder = new TextField(getTranslation("backups.folder"));
+        folder.setId("backup-folder");
+        folder.setHelperText(getTranslation(help));
+        return folder;
+    }
+
+    /** Of a backup that is there: the chosen one, at first. */
+    private TextField existing() {
+        TextField folder = folder("backups.existingHelp");
+        runs.chosenIn(grid).ifPresent(run -> folder.setValue(run.folder()));
+        return folder;
+    }
+
+    private void check() {
+        TextField folder = existing();
+        new Form(this, getTranslation("button.check-backup"))
+                .with(folder)
+                .open(
+                        "button.check-backup",
+                        () -> operator().backups().check(folder.getValue().strip()));
+    }
+
+    private void restore() {
+        TextField folder = existing();
+        new Form(this, getTranslation("button.restore-backup"))
+                .with(folder)
+                .open(
+                        "button.preview",
+                        () ->
+                                restore(
+                                        operator()
+                                                .backups()
+                                                .previewRestore(folder.getValue().strip())));
+    }
+
+    private void restore(RestorePlan planned) {
+        Div preview = new Div();
+        preview.setId("preview");
+        preview.addClassName("narrow");
+        preview.add(
+                new Paragraph(
+                        getTranslation(
+                                "restore.comesBack",
+                                planned.group(),
+                                planned.node(),
+                                time(planned.madeMs()),
+                                planned.bytes() / KIB)));
+        if (!planned.obstacle().isEmpty()) {
+            preview.add(new Paragraph(planned.obstacle()));
+        } else {
+            preview.add(
+                    new Paragraph(getTranslation("restore.goes", planned.replacedBytes() / KIB)),
+                    new Paragraph(getTranslation("restore.restarts")));
+        }
+        TextField confirmation = new TextField(getTranslation("restore.confirm", planned.group()));
+        confirmation.setId("confirmation");
+        new Form(this, getTranslation("button.restore-backup"))
+                .with(preview, confirmation)
+                .open(
+                        "button.restore-backup",
+                        () -> {
+                            operator()
+                                    .backups()
+                                    .restore(planned.folder(), confirmation.getValue().strip());
+                            RestartScreen.begin(this, "/backups");
+                        });
+    }
+
+    @Override
+    public List<BackupRun> look(Operator operator) {
+        return operator.backups().list().reversed();
+    }
+
+    @Override
+    public void show(List<BackupRun> seen) {
+        runs.show(seen);
+    }
+}

@@ -1,0 +1,146 @@
+package io.waystation.webapp.ui.data;
+
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.grid.GridSingleSelectionModel;
+import com.vaadin.flow.component.html.Anchor;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.html.Pre;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.messaging.BodyText;
+import io.waystation.management.quarantine.QuarantinedMessage;
+import io.waystation.management.quarantine.QuarantinedMessages;
+import io.waystation.management.quarantine.QuarantinedTail;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.webapp.ui.MainLayout;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** What replicas of this node had to cut off their logs, and what can become of it. */
+@Route(value = "quarantine", layout = MainLayout.class)
+public final class QuarantineView extends ConsoleView {
+
+    private static final long serialVersionUID = 1;
+
+    private static final long KIB = 1024;
+
+    private final Grid<QuarantinedTail> tails = new Grid<>();
+    private final Grid<QuarantinedMessage> messages = new Grid<>();
+    private final Pre detail = new Pre();
+    private final Anchor export = new Anchor();
+
+    public QuarantineView() {
+        super("quarantine.title");
+        configureTails();
+        configureMessages();
+        detail.setId("detail");
+        detail.addClassName("detail");
+        export.setId("export-messages");
+        export.setText(getTranslation("button.export-json"));
+        export.setVisible(false);
+        addToBar(export, button("refresh", this::refresh));
+        action(
+                Action.EXPORT_QUARANTINE,
+                "show-messages",
+                () -> withChosen(tails, this::showMessages));
+        action(Action.REPUBLISH_QUARANTINE, "republish", () -> withChosen(tails, this::republish));
+        action(Action.REMOVE_QUARANTINE, "remove-tail", () -> withChosen(tails, this::remove));
+        String node = CurrentUser.management().nodeId();
+        add(new Paragraph(getTranslation("quarantine.help", node)), tails, messages, detail);
+    }
+
+    private void configureTails() {
+        tails.setId("tails");
+        tails.setAllRowsVisible(true);
+        tails.setEmptyStateText(getTranslation("quarantine.nothing"));
+        tails.addColumn(QuarantinedTail::group).setHeader(getTranslation("overview.group"));
+        tails.addColumn(QuarantinedTail::keptAt).setHeader(getTranslation("quarantine.keptAt"));
+        tails.addColumn(QuarantinedTail::messages).setHeader(getTranslation("messages.title"));
+        tails.addColumn(tail -> String.join(", ", tail.topics()))
+                .setHeader(getTranslation("topics.title"));
+        tails.addColumn(QuarantinedTail::term).setHeader(getTranslation("quarantine.term"));
+        tails.addColumn(QuarantinedTail::cutByTerm).setHeader(getTranslation("quarantine.cutBy"));
+        tails.addColumn(tail -> (tail.bytes() + KIB - 1) / KIB)
+                .setHeader(getTranslation("quarantine.size"));
+        widen(tails);
+        // One is always chosen: a click on it again does not take that back.
+        ((GridSingleSelectionModel<QuarantinedTail>) tails.getSelectionModel())
+                .setDeselectAllowed(false);
+        tails.asSingleSelect().addValueChangeListener(event -> choose(event.getValue()));
+    }
+
+    private void configureMessages() {
+        messages.setId("messages");
+        messages.addColumn(QuarantinedMessage::number).setHeader("#");
+        messages.addColumn(message -> getTranslation("kept." + message.kind()))
+                .setHeader(getTranslation("overview.state"));
+        messages.addColumn(QuarantinedMessage::topic).setHeader(getTranslation("topics.name"));
+        messages.addColumn(QuarantinedMessage::queue).setHeader(getTranslation("groups.queue"));
+        messages.addColumn(QuarantinedMessage::storedAt)
+                .setHeader(getTranslation("messages.stored"));
+        messages.addColumn(message -> String.join(" ", message.keys()))
+                .setHeader(getTranslation("messages.keys"));
+        messages.addColumn(message -> beginning(message.bodyText().text()))
+                .setHeader(getTranslation("messages.body"));
+        widen(messages);
+        messages.asSingleSelect().addValueChangeListener(event -> showDetail(event.getValue()));
+    }
+
+    private void choose(@Nullable QuarantinedTail tail) {
+        messages.setItems(List.of());
+        export.setVisible(tail != null && operator().may(Action.EXPORT_QUARANTINE));
+        if (tail != null) {
+            export.setHref(new QuarantineExport(operator(), tail.id()));
+        }
+    }
+
+    private void showMessages(QuarantinedTail tail) {
+        QuarantinedMessages some = operator().quarantines().messages(tail.id(), 0);
+        messages.setItems(some.messages());
+        if (some.next() >= 0) {
+            tell(getTranslation("quarantine.first", some.next(), tail.messages()));
+        }
+    }
+
+    private void showDetail(@Nullable QuarantinedMessage message) {
+        StringBuilder text = new StringBuilder();
+        if (message != null) {
+            BodyText body = message.bodyText();
+            text.append(body.isText() ? "" : getTranslation("messages.hex") + "\n")
+                    .append(body.text())
+                    .append("\n\n");
+            message.properties()
+                    .forEach(
+                            (name, value) ->
+                                    text.append(name).append(" = ").append(value).append('\n'));
+        }
+        detail.setText(text.toString());
+    }
+
+    private void republish(QuarantinedTail tail) {
+        new RepublishDialog(this, tail).begin();
+    }
+
+    private void remove(QuarantinedTail tail) {
+        confirm(
+                getTranslation("quarantine.remove", tail.group()),
+                getTranslation("quarantine.removeHelp", tail.messages()),
+                () -> {
+                    operator().quarantines().remove(tail.id());
+                    refresh();
+                });
+    }
+
+    @Override
+    public void refresh() {
+        List<QuarantinedTail> kept = operator().quarantines().list();
+        tails.setItems(kept);
+        if (!kept.isEmpty()) {
+            tails.select(kept.getFirst());
+        }
+    }
+}

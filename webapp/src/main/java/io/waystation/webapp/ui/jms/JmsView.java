@@ -1,0 +1,332 @@
+package io.waystation.webapp.ui.jms;
+
+import com.vaadin.flow.component.button.Button;
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
+import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+import com.vaadin.flow.component.tabs.TabSheet;
+import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.function.ValueProvider;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
+import io.waystation.management.jms.DestinationKind;
+import io.waystation.management.jms.JmsDestination;
+import io.waystation.management.jms.JmsManagement;
+import io.waystation.management.jms.JmsMessage;
+import io.waystation.management.jms.JmsSubscription;
+import io.waystation.management.jms.JmsTransaction;
+import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.LiveView;
+import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.Rows;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.ToLongBiFunction;
+import java.util.stream.Stream;
+
+/** JMS destinations, subscriptions and transactions in doubt. */
+@Route(value = "jms", layout = MainLayout.class)
+public final class JmsView extends LiveView<JmsView.Snapshot> {
+    private static final long serialVersionUID = 1;
+
+    private final Rows<JmsDestination> destinationRows =
+            new Rows<>(each -> each.kind() + " " + each.name());
+    private final Rows<JmsSubscription> subscriptionRows = new Rows<>(JmsSubscription::id);
+    private final Rows<JmsTransaction> transactionRows = new Rows<>(JmsTransaction::xid);
+    private final Grid<JmsDestination> destinations = new Grid<>(destinationRows);
+    private final Grid<JmsSubscription> subscriptions = new Grid<>(subscriptionRows);
+    private final Grid<JmsTransaction> transactions = new Grid<>(transactionRows);
+
+    private final TabSheet tabs = new TabSheet();
+
+    record Snapshot(
+            List<JmsDestination> destinations,
+            List<JmsSubscription> subscriptions,
+            List<JmsTransaction> transactions) {}
+
+    public JmsView() {
+        super("jms.title");
+        configureDestinations();
+        configureSubscriptions();
+        configureTransactions();
+        tabs.setSizeFull();
+        add(tabs, new JmsClientLinks());
+    }
+
+    @Override
+    public Snapshot look(Operator operator) {
+        JmsManagement jms = operator.jms();
+        return new Snapshot(jms.destinations(), jms.subscriptions(), jms.transactions());
+    }
+
+    @Override
+    public void show(Snapshot seen) {
+        destinationRows.show(seen.destinations);
+        subscriptionRows.show(seen.subscriptions);
+        transactionRows.show(seen.transactions);
+    }
+
+    private void configureDestinations() {
+        column(destinations, "name", JmsDestination::name);
+        column(destinations, "kind", each -> getTranslation("jms." + each.kind()));
+        column(destinations, "depth", JmsDestination::depth);
+        column(destinations, "delivering", JmsDestination::delivering);
+        column(destinations, "scheduled", JmsDestination::scheduled);
+        column(destinations, "consumers", JmsDestination::consumers);
+        column(destinations, "rocketmqTopic", JmsDestination::rocketmqTopic);
+        addToBar(destinationRows.filter(getTranslation("filter.name")));
+        action(Action.PUT_JMS_DESTINATION, "jms-create-queue", () -> create(DestinationKind.QUEUE));
+        action(Action.PUT_JMS_DESTINATION, "jms-create-topic", () -> create(DestinationKind.TOPIC));
+        section(
+                "destinations",
+                destinations,
+                action(Action.SEE_MESSAGES, "jms-browse", () -> withQueue(this::browse)),
+                action(Action.PUT_JMS_DESTINATION, "jms-edit", () -> withDestination(this::edit)),
+                action(Action.MOVE_JMS_MESSAGES, "jms-move", () -> withQueue(this::move)),
+                action(Action.MOVE_JMS_MESSAGES, "jms-retry", () -> withQueue(this::retry)),
+                action(Action.PURGE_JMS_MESSAGES, "jms-purge", () -> withDestination(this::purge)),
+                action(
+                        Action.DELETE_JMS_DESTINATION,
+                        "jms-delete",
+                        () -> withDestination(this::delete)));
+    }
+
+    private void configureSubscriptions() {
+        column(subscriptions, "TOPIC", JmsSubscription::topic);
+        column(subscriptions, "name", JmsSubscription::name);
+        column(subscriptions, "clientId", JmsSubscription::clientId);
+        column(subscriptions, "durable", each -> getTranslation(each.durable() ? "yes" : "no"));
+        column(subscriptions, "selector", each -> beginning(each.selector()));
+        column(subscriptions, "depth", JmsSubscription::depth);
+        column(subscriptions, "consumers", JmsSubscription::consumers);
+        section(
+                "subscriptions",
+                subscriptions,
+                action(
+                        Action.DELETE_JMS_SUBSCRIPTION,
+                        "jms-unsubscribe",
+                        () ->
+                                withChosen(
+                                        subscriptionRows.chosenIn(subscriptions),
+                                        this::unsubscribe)));
+    }
+
+    private void configureTransactions() {
+        column(transactions, "xid", JmsTransaction::xid);
+        column(transactions, "state", JmsTransaction::state);
+        column(
+                transactions,
+                "started",
+                each -> Instant.ofEpochMilli(each.startedAtMs()).toString());
+        column(transactions, "sends", JmsTransaction::sends);
+        column(transactions, "acknowledgements", JmsTransaction::acknowledgements);
+        section(
+                "transactions",
+                transactions,
+                Stream.of(JmsTransaction.Decision.values())
+                        .map(this::resolveButton)
+                        .toArray(Button[]::new));
+    }
+
+    private <T> void column(Grid<T> grid, String key, ValueProvider<T, ?> value) {
+        grid.addColumn(value)
+                .setHeader(getTranslation("jms." + key))
+                .setSortable(true)
+                .setResizable(true);
+    }
+
+    private void section(String key, Grid<?> grid, Button... buttons) {
+        HorizontalLayout bar = new HorizontalLayout(buttons);
+        bar.setWrap(true);
+        grid.setId(key);
+        VerticalLayout content = new VerticalLayout(bar, grid);
+        content.setPadding(false);
+        content.setSizeFull();
+        tabs.add(getTranslation("jms." + key), content).setId(key + "-tab");
+    }
+
+    private void withDestination(Consumer<JmsDestination> work) {
+        destinationRows
+                .chosenIn(destinations)
+                .filter(each -> !each.temporary())
+                .ifPresentOrElse(work, () -> tell(getTranslation("jms.selectDestination")));
+    }
+
+    private void withQueue(Consumer<JmsDestination> work) {
+        withDestination(
+                chosen -> {
+                    if (chosen.kind() == DestinationKind.QUEUE) {
+                        work.accept(chosen);
+                    } else {
+                        tell(getTranslation("jms.selectQueue"));
+                    }
+                });
+    }
+
+    private TextField field(String key, Object value) {
+        TextField field = new TextField(getTranslation("jms." + key));
+        field.setId(key);
+        field.setValue(value.toString());
+        return field;
+    }
+
+    private void create(DestinationKind kind) {
+        TextField name = field("name", "");
+        new Form(this, getTranslation("jms." + kind))
+                .with(name)
+                .open(
+                        "button.save",
+                        () -> operator().jms().put(kind, name.getValue().strip(), Map.of()));
+    }
+
+    private void edit(JmsDestination chosen) {
+        TextField[] numbers = {
+            field("messagesMax", chosen.messagesMax()),
+            field("bytesMax", chosen.bytesMax()),
+            field("deliveriesMax", chosen.deliveriesMax()),
+            field("redeliveryDelayMs", chosen.redeliveryDelayMs())
+        };
+        TextField topic = field(JmsDestination.ROCKETMQ_TOPIC, chosen.rocketmqTopic());
+        new Form(this, chosen.name())
+                .with(numbers)
+                .with(topic)
+                .open(
+                        "button.save",
+                        () -> {
+                            Map<String, Object> settings = new HashMap<>();
+                            Stream.of(numbers)
+                                    .forEach(
+                                            each ->
+                                                    settings.put(
+                                                            each.getId().orElseThrow(),
+                                                            number(each)));
+                            settings.put(JmsDestination.ROCKETMQ_TOPIC, topic.getValue().strip());
+                            operator().jms().put(chosen.kind(), chosen.name(), settings);
+                        });
+    }
+
+    private long number(TextField field) {
+        try {
+            return Long.parseLong(field.getValue().strip());
+        } catch (NumberFormatException e) {
+            throw new ManagementException(
+                    ManagementException.Reason.INVALID,
+                    getTranslation("jms.notANumber", field.getLabel()));
+        }
+    }
+
+    private void browse(JmsDestination queue) {
+        Grid<JmsMessage> messages = new Grid<>();
+        messages.setId("messages");
+        column(messages, "id", each -> beginning(each.id()));
+        column(messages, "destination", JmsMessage::destination);
+        column(messages, "properties", each -> beginning(each.properties().toString()));
+        column(messages, "body", each -> beginning(each.preview()));
+        TextField selector = field("selector", "");
+        selector.setHelperText(getTranslation("jms.browseHelp"));
+        Runnable find =
+                () ->
+                        messages.setItems(
+                                operator()
+                                        .jms()
+                                        .browse(queue.name(), selector.getValue(), "")
+                                        .messages());
+        find.run();
+        new Form(this, queue.name())
+                .wide()
+                .with(selector, button("find", find), messages)
+                .open("button.jms-close", () -> {});
+    }
+
+    private void purge(JmsDestination chosen) {
+        transfer(
+                "button.jms-purge",
+                chosen,
+                (jms, selector) -> jms.purge(chosen.kind(), chosen.name(), selector));
+    }
+
+    private void retry(JmsDestination queue) {
+        transfer("button.jms-retry", queue, (jms, selector) -> jms.retry(queue.name(), selector));
+    }
+
+    private void move(JmsDestination queue) {
+        TextField target = field("target", "");
+        transfer(
+                "button.jms-move",
+                queue,
+                (jms, selector) -> jms.move(queue.name(), target.getValue().strip(), selector),
+                target);
+    }
+
+    private void transfer(
+            String buttonKey,
+            JmsDestination source,
+            ToLongBiFunction<JmsManagement, String> work,
+            TextField... more) {
+        TextField selector = field("selector", "");
+        selector.setHelperText(
+                getTranslation("jms.transferHelp", source.depth() - source.delivering()));
+        JmsManagement jms = operator().jms();
+        AtomicLong count = new AtomicLong();
+        new Form(this, source.name())
+                .with(more)
+                .with(selector)
+                .open(
+                        buttonKey,
+                        () ->
+                                inBackground(
+                                        () -> count.set(work.applyAsLong(jms, selector.getValue())),
+                                        () ->
+                                                tell(
+                                                        getTranslation(
+                                                                "jms.transferred", count.get()))));
+    }
+
+    private void delete(JmsDestination chosen) {
+        confirmDeletion(
+                chosen.name(),
+                chosen.depth(),
+                () -> operator().jms().delete(chosen.kind(), chosen.name()));
+    }
+
+    private void unsubscribe(JmsSubscription chosen) {
+        confirmDeletion(
+                chosen.name(), chosen.depth(), () -> operator().jms().unsubscribe(chosen.id()));
+    }
+
+    private void confirmDeletion(String name, long depth, Runnable deletion) {
+        confirm(
+                getTranslation("jms.delete", name),
+                getTranslation("jms.deleteHelp", depth),
+                () -> {
+                    deletion.run();
+                    refresh();
+                });
+    }
+
+    private Button resolveButton(JmsTransaction.Decision decision) {
+        String id = "jms-" + decision.name().toLowerCase(Locale.ROOT);
+        Consumer<JmsTransaction> resolve =
+                chosen ->
+                        confirm(
+                                getTranslation("button." + id),
+                                getTranslation("jms.resolveHelp"),
+                                () -> {
+                                    operator().jms().resolve(chosen.xid(), decision);
+                                    refresh();
+                                });
+        return action(
+                Action.RESOLVE_JMS_TRANSACTION,
+                id,
+                () -> withChosen(transactionRows.chosenIn(transactions), resolve));
+    }
+}

@@ -1,0 +1,110 @@
+package io.waystation.webapp.ui.messaging;
+
+import com.vaadin.flow.component.formlayout.FormLayout;
+import com.vaadin.flow.component.textfield.TextArea;
+import com.vaadin.flow.component.textfield.TextField;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.messaging.MessageDraft;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Form;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes a message, or changes a copy of one before it is sent. */
+final class MessageForm {
+
+    private final ConsoleView view;
+    private final TextField topic = new TextField();
+    private final TextField tag = new TextField();
+    private final TextField keys = new TextField();
+    private final TextArea properties = new TextArea();
+    private final TextArea body = new TextArea();
+    private final String original;
+    private final boolean isCopy;
+
+    /**
+     * @param draft what is there at first
+     * @param original text of a copy's body; changed only if another is written
+     */
+    MessageForm(ConsoleView view, MessageDraft draft, String original) {
+        this.view = view;
+        isCopy = draft.body() == null;
+        topic.setId("send-topic");
+        topic.setLabel(view.getTranslation("topics.name"));
+        topic.setValue(draft.topic());
+        tag.setLabel(view.getTranslation("messages.tag"));
+        tag.setValue(draft.tag());
+        keys.setId("send-key");
+        keys.setLabel(view.getTranslation("messages.keys"));
+        keys.setHelperText(view.getTranslation("messages.keysHelp"));
+        keys.setValue(String.join(" ", draft.keys()));
+        properties.setId("send-properties");
+        properties.setLabel(view.getTranslation("messages.properties"));
+        properties.setHelperText(view.getTranslation("messages.propertiesHelp"));
+        properties.setValue(
+                draft.properties().entrySet().stream()
+                        .map(property -> property.getKey() + " = " + property.getValue())
+                        .collect(Collectors.joining("\n")));
+        body.setId("send-body");
+        body.setLabel(view.getTranslation("messages.body"));
+        body.setMaxHeight("12rem");
+        body.setValue(original);
+        // As the browser gives it back.
+        this.original = body.getValue();
+    }
+
+    /** Without the body: what is not text cannot be changed as text. */
+    MessageForm withoutBody() {
+        body.setVisible(false);
+        return this;
+    }
+
+    /**
+     * @param send gives the new message's id
+     */
+    void open(String title, Function<MessageDraft, String> send) {
+        FormLayout names = new FormLayout(topic, keys, tag);
+        names.setResponsiveSteps(
+                new FormLayout.ResponsiveStep("0", 1), new FormLayout.ResponsiveStep("30rem", 3));
+        new Form(view, title)
+                .wide()
+                .with(names, properties, body)
+                .open(
+                        "button.send",
+                        () -> view.tell(view.getTranslation("messages.sent", send.apply(draft()))));
+    }
+
+    private MessageDraft draft() {
+        boolean isAsItWas = isCopy && body.getValue().equals(original);
+        return new MessageDraft(
+                topic.getValue().strip(),
+                tag.getValue().strip(),
+                Stream.of(keys.getValue().split(" ")).filter(key -> !key.isEmpty()).toList(),
+                properties(),
+                isAsItWas ? null : body.getValue());
+    }
+
+    private Map<String, String> properties() {
+        Map<String, String> own = new TreeMap<>();
+        properties
+                .getValue()
+                .lines()
+                .filter(line -> !line.isBlank())
+                .forEach(
+                        line -> {
+                            int at = line.indexOf('=');
+                            if (at < 0) {
+                                throw new ManagementException(
+                                        Reason.INVALID, "A property is name = value, not " + line);
+                            }
+                            own.put(line.substring(0, at).strip(), line.substring(at + 1).strip());
+                        });
+        return own;
+    }
+}

@@ -1,0 +1,112 @@
+package io.waystation.webapp.ui.messaging;
+
+import com.vaadin.flow.component.checkbox.Checkbox;
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.textfield.IntegerField;
+import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.connect.Topic;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.Rows;
+
+import org.jspecify.annotations.Nullable;
+
+/** Topics of the cluster. */
+@Route(value = "topics", layout = MainLayout.class)
+public final class TopicsView extends ConsoleView {
+
+    private static final long serialVersionUID = 1;
+
+    private static final int QUEUES = 8;
+
+    private final Rows<Topic> rows = new Rows<>(Topic::name);
+    private final Grid<Topic> grid = new Grid<>(rows);
+    private final Checkbox all = new Checkbox(getTranslation("topics.all"));
+
+    public TopicsView() {
+        super("topics.title");
+        grid.setId("topics");
+        grid.addColumn(Topic::name).setHeader(getTranslation("topics.name")).setSortable(true);
+        grid.addColumn(Topic::readQueues).setHeader(getTranslation("topics.readQueues"));
+        grid.addColumn(Topic::writeQueues).setHeader(getTranslation("topics.writeQueues"));
+        grid.addColumn(topic -> yes(topic.readable())).setHeader(getTranslation("topics.readable"));
+        grid.addColumn(topic -> yes(topic.writable())).setHeader(getTranslation("topics.writable"));
+        new TrafficColumns<>(grid, Topic::name, (operator, names) -> operator.topics().loads(names))
+                .show(getTranslation("topics.messages"), getTranslation("topics.perSecond"));
+        all.addValueChangeListener(event -> attempt(this::refresh));
+        addToBar(rows.filter(getTranslation("filter.name")), all);
+        action(Action.CREATE_TOPIC, "create-topic", () -> edit(null));
+        action(
+                Action.CHANGE_TOPIC,
+                "change-topic",
+                () -> withChosen(rows.chosenIn(grid), this::edit));
+        action(
+                Action.DELETE_TOPIC,
+                "delete-topic",
+                () -> withChosen(rows.chosenIn(grid), this::delete));
+        add(grid);
+    }
+
+    private String yes(boolean is) {
+        return getTranslation(is ? "yes" : "no");
+    }
+
+    private void edit(@Nullable Topic seen) {
+        TextField name = new TextField(getTranslation("topics.name"));
+        name.setId("topic-name");
+        IntegerField queues = new IntegerField(getTranslation("topics.queues"));
+        queues.setId("topic-queues");
+        Checkbox readable = new Checkbox(getTranslation("topics.readable"), true);
+        Checkbox writable = new Checkbox(getTranslation("topics.writable"), true);
+        Checkbox localFirst = new Checkbox(getTranslation("topics.localFirst"));
+        queues.setValue(QUEUES);
+        if (seen != null) {
+            name.setValue(seen.name());
+            name.setReadOnly(true);
+            queues.setValue(seen.writeQueues());
+            readable.setValue(seen.readable());
+            writable.setValue(seen.writable());
+            localFirst.setValue(seen.localFirst());
+        }
+        new Form(this, getTranslation(seen == null ? "button.create-topic" : "button.change-topic"))
+                .with(name, queues, readable, writable, localFirst)
+                .open(
+                        "button.save",
+                        () -> {
+                            int count = queues.getOptionalValue().orElse(0);
+                            Topic wanted =
+                                    new Topic(
+                                            name.getValue().strip(),
+                                            count,
+                                            count,
+                                            readable.getValue(),
+                                            writable.getValue(),
+                                            seen != null && seen.ordered(),
+                                            localFirst.getValue());
+                            if (seen == null) {
+                                operator().topics().create(wanted);
+                            } else {
+                                operator().topics().change(seen, wanted);
+                            }
+                        });
+    }
+
+    private void delete(Topic topic) {
+        confirm(
+                getTranslation("topics.delete", topic.name()),
+                getTranslation("topics.deleted", operator().topics().previewDelete(topic.name())),
+                () -> {
+                    operator().topics().delete(topic.name());
+                    refresh();
+                });
+    }
+
+    @Override
+    public void refresh() {
+        rows.show(operator().topics().list(all.getValue()));
+    }
+}

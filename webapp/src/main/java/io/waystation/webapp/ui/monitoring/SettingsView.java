@@ -1,0 +1,94 @@
+package io.waystation.webapp.ui.monitoring;
+
+import com.vaadin.flow.component.formlayout.FormLayout;
+import com.vaadin.flow.component.html.H3;
+import com.vaadin.flow.component.textfield.Autocomplete;
+import com.vaadin.flow.component.textfield.PasswordField;
+import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.component.textfield.TextFieldBase;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.alert.Setting;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.MainLayout;
+
+import java.util.EnumMap;
+import java.util.Map;
+
+/** What is set for the consoles of all nodes: when there is an alarm, and who is told of it. */
+@Route(value = "settings", layout = MainLayout.class)
+public final class SettingsView extends ConsoleView {
+
+    private static final long serialVersionUID = 1;
+
+    private final Map<Setting, TextFieldBase<?, String>> fields = new EnumMap<>(Setting.class);
+    private final FormLayout alarms = new FormLayout();
+    private final FormLayout receivers = new FormLayout();
+    private final FormLayout masters = new FormLayout();
+
+    /** What was there when the operator looked. */
+    private Map<Setting, String> seen = Map.of();
+
+    public SettingsView() {
+        super("settings.title");
+        action(Action.TEST_NOTIFICATION, "test-notification", this::test);
+        action(Action.CHANGE_SETTINGS, "save", this::save);
+        for (Setting setting : Setting.values()) {
+            TextFieldBase<?, String> field = field(setting);
+            fields.put(setting, field);
+            section(setting).add(field);
+        }
+        add(new H3(getTranslation("settings.alarms")), alarms);
+        add(new H3(getTranslation("settings.receivers")), receivers);
+        add(new H3(getTranslation("settings.masters")), masters);
+    }
+
+    private FormLayout section(Setting setting) {
+        return switch (setting) {
+            case DISK_PERCENT, LAG_MIB, BACKLOG_MESSAGES, BACKUP_HOURS -> alarms;
+            case WEB_HOOK, WEB_HOOK_FORMAT, WEB_HOOK_SECRET -> receivers;
+            case MAIL_SERVER, MAIL_TRUST, MAIL_USER, MAIL_PASSWORD, MAIL_FROM, MAIL_TO -> receivers;
+            case SPREAD_SECONDS -> masters;
+        };
+    }
+
+    private TextFieldBase<?, String> field(Setting setting) {
+        String key = "setting." + setting;
+        TextFieldBase<?, String> field =
+                setting.kind() == Setting.Kind.SECRET ? secret() : new TextField();
+        field.setId(setting.name());
+        field.setLabel(getTranslation(key));
+        String help = getTranslation(key + ".help");
+        field.setHelperText(
+                setting.initial().isEmpty()
+                        ? help
+                        : help + " " + getTranslation("settings.initial", setting.initial()));
+        return field;
+    }
+
+    /** Not for the console's own password, which browsers know. */
+    private static PasswordField secret() {
+        PasswordField field = new PasswordField();
+        field.setAutocomplete(Autocomplete.NEW_PASSWORD);
+        return field;
+    }
+
+    private void save() {
+        Map<Setting, String> wanted = new EnumMap<>(Setting.class);
+        fields.forEach((setting, field) -> wanted.put(setting, field.getValue().strip()));
+        operator().settings().change(seen, wanted);
+        tell(getTranslation("settings.saved"));
+        refresh();
+    }
+
+    private void test() {
+        inBackground(operator().alarms()::tellTest, () -> tell(getTranslation("settings.tested")));
+    }
+
+    @Override
+    public void refresh() {
+        seen = operator().settings().read();
+        fields.forEach((setting, field) -> field.setValue(seen.getOrDefault(setting, "")));
+    }
+}

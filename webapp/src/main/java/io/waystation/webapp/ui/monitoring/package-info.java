@@ -1,0 +1,5 @@
+/** The overview, charts, alarms and logs. */
+@NullMarked
+package io.waystation.webapp.ui.monitoring;
+
+import org.jspecify.annotations.NullMarked;

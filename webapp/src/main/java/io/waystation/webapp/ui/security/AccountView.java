@@ -1,0 +1,66 @@
+package io.waystation.webapp.ui.security;
+
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+import com.vaadin.flow.component.textfield.Autocomplete;
+import com.vaadin.flow.component.textfield.PasswordField;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.MainLayout;
+
+/** One's own account: the password. */
+@Route(value = "account", layout = MainLayout.class)
+public final class AccountView extends ConsoleView {
+
+    private static final long serialVersionUID = 1;
+
+    private final Paragraph who = new Paragraph();
+    private final PasswordField old = field("old-password", "account.old");
+    private final PasswordField password = field("new-password", "account.new");
+    private final PasswordField again = field("again", "setup.again");
+
+    public AccountView() {
+        super("account.title");
+        old.setAutocomplete(Autocomplete.CURRENT_PASSWORD);
+        password.setAutocomplete(Autocomplete.NEW_PASSWORD);
+        again.setAutocomplete(Autocomplete.NEW_PASSWORD);
+        password.setHelperText(getTranslation("setup.passwordHelp"));
+        VerticalLayout fields =
+                new VerticalLayout(
+                        who,
+                        old,
+                        password,
+                        again,
+                        new Paragraph(getTranslation("account.help")),
+                        button("change-password", this::change));
+        fields.addClassName("narrow");
+        fields.setPadding(false);
+        add(fields);
+    }
+
+    private PasswordField field(String id, String key) {
+        PasswordField field = new PasswordField(getTranslation(key));
+        field.setId(id);
+        field.setWidthFull();
+        return field;
+    }
+
+    private void change() {
+        if (!password.getValue().equals(again.getValue())) {
+            tell(getTranslation("setup.different"));
+            return;
+        }
+        operator().changePassword(old.getValue(), password.getValue());
+        tell(getTranslation("account.changed"));
+        refresh();
+    }
+
+    @Override
+    public void refresh() {
+        who.setText(operator().name() + " · " + getTranslation("role." + operator().role()));
+        old.clear();
+        password.clear();
+        again.clear();
+    }
+}

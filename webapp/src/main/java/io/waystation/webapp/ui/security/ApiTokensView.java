@@ -1,0 +1,79 @@
+package io.waystation.webapp.ui.security;
+
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.select.Select;
+import com.vaadin.flow.component.textfield.TextArea;
+import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.Role;
+import io.waystation.management.auth.ApiToken;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.MainLayout;
+
+import java.time.Instant;
+
+/** Lists, creates and revokes API tokens. */
+@Route(value = "tokens", layout = MainLayout.class)
+public final class ApiTokensView extends ConsoleView {
+    private static final long serialVersionUID = 1;
+
+    private final Grid<ApiToken> grid = new Grid<>();
+
+    public ApiTokensView() {
+        super("tokens.title");
+        grid.setId("tokens");
+        grid.addColumn(ApiToken::name).setHeader(getTranslation("tokens.name"));
+        grid.addColumn(token -> getTranslation("role." + token.role()))
+                .setHeader(getTranslation("users.role"));
+        grid.addColumn(ApiToken::createdBy).setHeader(getTranslation("tokens.createdBy"));
+        grid.addColumn(token -> Instant.ofEpochSecond(token.createdMs() / 1000).toString())
+                .setHeader(getTranslation("tokens.created"));
+        action(Action.CREATE_API_TOKEN, "create-token", this::create);
+        action(Action.REVOKE_API_TOKEN, "revoke-token", () -> withChosen(grid, this::revoke));
+        add(grid);
+    }
+
+    private void create() {
+        TextField name = new TextField(getTranslation("tokens.name"));
+        name.setId("token-name");
+        Select<Role> role = UsersView.roles(this, Role.VIEWER);
+        new Form(this, getTranslation("button.create-token"))
+                .with(name, role)
+                .open(
+                        "button.save",
+                        () ->
+                                show(
+                                        operator()
+                                                .apiTokens()
+                                                .create(name.getValue().strip(), role.getValue())));
+    }
+
+    private void show(String secret) {
+        TextArea field = new TextArea();
+        field.setId("token-secret");
+        field.setValue(secret);
+        field.setReadOnly(true);
+        new Form(this, getTranslation("tokens.title"))
+                .with(field, new Paragraph(getTranslation("tokens.secretHelp")))
+                .open("button.close", () -> {});
+    }
+
+    private void revoke(ApiToken token) {
+        confirm(
+                getTranslation("tokens.revoke", token.name()),
+                getTranslation("tokens.revokeHelp"),
+                () -> {
+                    operator().apiTokens().revoke(token.name());
+                    refresh();
+                });
+    }
+
+    @Override
+    public void refresh() {
+        grid.setItems(operator().apiTokens().list());
+    }
+}

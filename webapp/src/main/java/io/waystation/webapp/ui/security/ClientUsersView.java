@@ -1,0 +1,206 @@
+package io.waystation.webapp.ui.security;
+
+import com.vaadin.flow.component.checkbox.Checkbox;
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.textfield.TextArea;
+import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.acl.AccessControl;
+import io.waystation.management.acl.ClientUser;
+import io.waystation.management.acl.SeenClient;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.MainLayout;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Who sends and receives, with which keys, and what they may do. */
+@Route(value = "client-users", layout = MainLayout.class)
+public final class ClientUsersView extends ConsoleView {
+
+    private static final long serialVersionUID = 1;
+
+    private static final List<String> OF_TOPICS = List.of("PUB|SUB", "PUB", "SUB", "DENY");
+    private static final List<String> OF_GROUPS = List.of("SUB", "DENY");
+    private static final ClientUser NOBODY = new ClientUser("", false, Map.of(), Map.of());
+
+    private final Paragraph state = new Paragraph();
+    private final Grid<ClientUser> users = new Grid<>();
+    private final Grid<SeenClient> clients = new Grid<>();
+
+    public ClientUsersView() {
+        super("clientUsers.title");
+        state.setId("access-control");
+        users.setId("client-users");
+        users.setAllRowsVisible(true);
+        users.addColumn(ClientUser::accessKey).setHeader(getTranslation("clientUsers.accessKey"));
+        users.addColumn(user -> list(user, user.topics()))
+                .setHeader(getTranslation("topics.title"));
+        users.addColumn(user -> list(user, user.groups()))
+                .setHeader(getTranslation("groups.title"));
+        clients.setId("clients");
+        clients.addColumn(SeenClient::id).setHeader(getTranslation("clientUsers.client"));
+        clients.addColumn(SeenClient::address).setHeader(getTranslation("clientUsers.address"));
+        clients.addColumn(SeenClient::accessKey).setHeader(getTranslation("clientUsers.accessKey"));
+        clients.addColumn(SeenClient::refusal).setHeader(getTranslation("clientUsers.refusal"));
+        widen(clients);
+        addToBar(button("refresh", this::refresh));
+        action(Action.ADD_CLIENT_USER, "add-client-user", this::addUser);
+        action(
+                Action.CHANGE_CLIENT_USER,
+                "change-client-user",
+                () -> withChosen(users, this::changeUser));
+        action(
+                Action.REMOVE_CLIENT_USER,
+                "remove-client-user",
+                () -> withChosen(users, this::remove));
+        action(Action.SWITCH_ACCESS_CONTROL, "switch-access-control", this::previewSwitch);
+        add(state, users, new Paragraph(getTranslation("clientUsers.clients")), clients);
+    }
+
+    private String list(ClientUser user, Map<String, String> permissions) {
+        return user.administrator()
+                ? getTranslation("clientUsers.everything")
+                : permissions.entrySet().stream()
+                        .map(
+                                entry ->
+                                        entry.getKey()
+                                                + ": "
+                                                + getTranslation("permission." + entry.getValue()))
+                        .collect(Collectors.joining(", "));
+    }
+
+    /** The fields of a user. */
+    private final class Fields {
+
+        private final TextField accessKey = new TextField(getTranslation("clientUsers.accessKey"));
+        private final Checkbox administrator =
+                new Checkbox(getTranslation("clientUsers.administrator"));
+        private final PermissionFields topics;
+        private final PermissionFields groups;
+
+        Fields(ClientUser user) {
+            accessKey.setId("access-key");
+            accessKey.setValue(user.accessKey());
+            accessKey.setReadOnly(!user.accessKey().isEmpty());
+            administrator.setId("administrator");
+            administrator.setValue(user.administrator());
+            topics =
+                    new PermissionFields(
+                            "topic", getTranslation("topics.title"), OF_TOPICS, user.topics());
+            groups =
+                    new PermissionFields(
+                            "group", getTranslation("groups.title"), OF_GROUPS, user.groups());
+        }
+
+        Form in(String title) {
+            return new Form(ClientUsersView.this, title)
+                    .wide()
+                    .with(
+                            accessKey,
+                            administrator,
+                            topics,
+                            groups,
+                            new Paragraph(getTranslation("clientUsers.namesHelp")));
+        }
+
+        ClientUser user() {
+            return new ClientUser(
+                    accessKey.getValue().strip(),
+                    administrator.getValue(),
+                    topics.value(),
+                    groups.value());
+        }
+    }
+
+    private void addUser() {
+        Fields fields = new Fields(NOBODY);
+        fields.in(getTranslation("button.add-client-user"))
+                .open(
+                        "button.save",
+                        () -> {
+                            ClientUser user = fields.user();
+                            show(user.accessKey(), operator().clientUsers().add(user, ""));
+                        });
+    }
+
+    /** Once: nobody can see it again. */
+    private void show(String accessKey, String secretKey) {
+        TextArea keys = new TextArea();
+        keys.setId("keys");
+        keys.setValue("accessKey: " + accessKey + "\nsecretKey: " + secretKey);
+        keys.setReadOnly(true);
+        new Form(this, getTranslation("clientUsers.keys", accessKey))
+                .with(keys, new Paragraph(getTranslation("clientUsers.keysHelp")))
+                .open("button.close", () -> {});
+    }
+
+    private void changeUser(ClientUser user) {
+        Fields fields = new Fields(user);
+        fields.in(user.accessKey())
+                .open("button.save", () -> operator().clientUsers().change(user, fields.user()));
+    }
+
+    private void remove(ClientUser user) {
+        List<SeenClient> using = operator().clientUsers().accessControl().of(user.accessKey());
+        confirm(
+                getTranslation("clientUsers.remove", user.accessKey()),
+                using.isEmpty()
+                        ? getTranslation("clientUsers.unused")
+                        : getTranslation("clientUsers.used", ids(using)),
+                () -> {
+                    operator().clientUsers().remove(user.accessKey());
+                    refresh();
+                });
+    }
+
+    private static String ids(List<SeenClient> clients) {
+        return clients.stream().map(SeenClient::id).collect(Collectors.joining(", "));
+    }
+
+    private void previewSwitch() {
+        AccessControl now = operator().clientUsers().accessControl();
+        boolean isOn = !now.on();
+        String title = isOn ? "clientUsers.switchOn" : "clientUsers.switchOff";
+        Div preview = new Div();
+        preview.setId("preview");
+        preview.addClassName("narrow");
+        consequences(now).map(Paragraph::new).forEach(preview::add);
+        new Form(this, getTranslation(title))
+                .with(preview)
+                .open(title, () -> operator().clientUsers().switchAccessControl(isOn));
+    }
+
+    private Stream<String> consequences(AccessControl now) {
+        if (now.on()) {
+            return Stream.of(getTranslation("clientUsers.offHelp"));
+        }
+        List<SeenClient> refused = now.refused();
+        String whom = refused.isEmpty() ? "clientUsers.nobodyRefused" : "clientUsers.refused";
+        return Stream.concat(
+                Stream.of(getTranslation("clientUsers.onHelp"), getTranslation(whom)),
+                refused.stream()
+                        .map(
+                                client ->
+                                        "%s (%s): %s"
+                                                .formatted(
+                                                        client.id(),
+                                                        client.address(),
+                                                        client.refusal())));
+    }
+
+    @Override
+    public void refresh() {
+        AccessControl now = operator().clientUsers().accessControl();
+        state.setText(getTranslation(now.on() ? "clientUsers.on" : "clientUsers.off"));
+        users.setItems(operator().clientUsers().list());
+        clients.setItems(now.clients());
+    }
+}

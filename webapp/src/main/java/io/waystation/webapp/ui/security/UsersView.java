@@ -1,0 +1,88 @@
+package io.waystation.webapp.ui.security;
+
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.select.Select;
+import com.vaadin.flow.component.textfield.PasswordField;
+import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.Role;
+import io.waystation.management.auth.User;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.MainLayout;
+
+/** Who can sign in. */
+@Route(value = "users", layout = MainLayout.class)
+public final class UsersView extends ConsoleView {
+
+    private static final long serialVersionUID = 1;
+
+    private final Grid<User> grid = new Grid<>();
+
+    public UsersView() {
+        super("users.title");
+        grid.setId("users");
+        grid.addColumn(User::name).setHeader(getTranslation("login.name"));
+        grid.addColumn(user -> getTranslation("role." + user.role()))
+                .setHeader(getTranslation("users.role"));
+        grid.addColumn(user -> user.isLocked() ? getTranslation("users.locked") : "")
+                .setHeader(getTranslation("users.state"));
+        action(Action.ADD_USER, "add-user", this::addUser);
+        action(Action.CHANGE_ROLE, "change-role", () -> withChosen(grid, this::changeRole));
+        action(Action.REMOVE_USER, "remove-user", () -> withChosen(grid, this::remove));
+        add(grid);
+    }
+
+    static Select<Role> roles(ConsoleView view, Role chosen) {
+        Select<Role> roles = new Select<>();
+        roles.setId("user-role");
+        roles.setLabel(view.getTranslation("users.role"));
+        roles.setItems(Role.values());
+        roles.setItemLabelGenerator(role -> view.getTranslation("role." + role));
+        roles.setValue(chosen);
+        return roles;
+    }
+
+    private void addUser() {
+        TextField name = new TextField(getTranslation("login.name"));
+        name.setId("user-name");
+        PasswordField password = new PasswordField(getTranslation("login.password"));
+        password.setId("user-password");
+        Select<Role> role = roles(this, Role.VIEWER);
+        new Form(this, getTranslation("button.add-user"))
+                .with(name, password, role)
+                .open(
+                        "button.save",
+                        () ->
+                                operator()
+                                        .users()
+                                        .add(
+                                                name.getValue(),
+                                                role.getValue(),
+                                                password.getValue()));
+    }
+
+    private void changeRole(User user) {
+        Select<Role> role = roles(this, user.role());
+        new Form(this, user.name())
+                .with(role)
+                .open("button.save", () -> operator().users().changeRole(user, role.getValue()));
+    }
+
+    private void remove(User user) {
+        confirm(
+                getTranslation("users.remove", user.name()),
+                getTranslation("users.removeHelp"),
+                () -> {
+                    operator().users().remove(user.name());
+                    refresh();
+                });
+    }
+
+    @Override
+    public void refresh() {
+        grid.setItems(operator().users().list());
+    }
+}

@@ -1,0 +1,75 @@
+package io.waystation.webapp.ui.setup;
+
+import com.vaadin.flow.component.Key;
+import com.vaadin.flow.component.button.Button;
+import com.vaadin.flow.component.button.ButtonVariant;
+import com.vaadin.flow.component.html.H1;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+import com.vaadin.flow.component.textfield.Autocomplete;
+import com.vaadin.flow.component.textfield.PasswordField;
+import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.router.BeforeEnterEvent;
+import com.vaadin.flow.router.BeforeEnterObserver;
+import com.vaadin.flow.router.HasDynamicTitle;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.ManagementException;
+import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.webapp.ui.ErrorMessages;
+import io.waystation.webapp.ui.monitoring.OverviewView;
+
+/** Name and password; before there is any user, the way leads to {@link SetupView}. */
+@Route("login")
+public final class LoginView extends VerticalLayout
+        implements BeforeEnterObserver, HasDynamicTitle {
+
+    private static final long serialVersionUID = 1;
+
+    private final TextField name = new TextField(getTranslation("login.name"));
+    private final PasswordField password = new PasswordField(getTranslation("login.password"));
+    private final Paragraph problem = new Paragraph();
+
+    public LoginView() {
+        addClassName("door");
+        Button submit = new Button(getTranslation("login.submit"), event -> signIn());
+        submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
+        submit.addClickShortcut(Key.ENTER);
+        name.setId("name");
+        name.setAutofocus(true);
+        name.setAutocomplete(Autocomplete.USERNAME);
+        password.setId("password");
+        password.setAutocomplete(Autocomplete.CURRENT_PASSWORD);
+        submit.setId("submit");
+        problem.setId("problem");
+        problem.addClassName("problem");
+        problem.getElement().setAttribute("role", "alert");
+        add(new H1("Waystation"), name, password, submit, problem);
+    }
+
+    private void signIn() {
+        try {
+            CurrentUser.begin(
+                    CurrentUser.management()
+                            .signIn(name.getValue(), password.getValue(), CurrentUser.from()));
+            getUI().ifPresent(ui -> ui.navigate(OverviewView.class));
+        } catch (ManagementException e) {
+            password.clear();
+            problem.setText(ErrorMessages.text(this, e));
+        }
+    }
+
+    @Override
+    public void beforeEnter(BeforeEnterEvent event) {
+        if (CurrentUser.management().needsSetUp()) {
+            event.forwardTo(SetupView.class);
+        } else if (CurrentUser.ifAny() != null) {
+            event.forwardTo(OverviewView.class);
+        }
+    }
+
+    @Override
+    public String getPageTitle() {
+        return getTranslation("login.title");
+    }
+}

@@ -1,0 +1,101 @@
+package io.waystation.webapp.ui.setup;
+
+import com.vaadin.flow.component.Key;
+import com.vaadin.flow.component.button.Button;
+import com.vaadin.flow.component.button.ButtonVariant;
+import com.vaadin.flow.component.html.H1;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+import com.vaadin.flow.component.textfield.PasswordField;
+import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.router.BeforeEnterEvent;
+import com.vaadin.flow.router.BeforeEnterObserver;
+import com.vaadin.flow.router.HasDynamicTitle;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.service.Management;
+import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.webapp.ui.ErrorMessages;
+
+/** First start: whoever knows the node's code makes the administrator. */
+@Route("setup")
+public final class SetupView extends VerticalLayout
+        implements BeforeEnterObserver, HasDynamicTitle {
+
+    private static final long serialVersionUID = 1;
+
+    private final TextField code = new TextField(getTranslation("setup.code"));
+    private final TextField name = new TextField(getTranslation("setup.name"));
+    private final PasswordField password = new PasswordField(getTranslation("setup.password"));
+    private final PasswordField again = new PasswordField(getTranslation("setup.again"));
+    private final Paragraph problem = new Paragraph();
+
+    public SetupView() {
+        addClassName("door");
+        Management management = CurrentUser.management();
+        Paragraph node =
+                new Paragraph(
+                        getTranslation(
+                                "setup.node",
+                                management.nodeId(),
+                                management.zone(),
+                                management.clusterName()));
+        code.setId("code");
+        code.setAutofocus(true);
+        name.setId("name");
+        name.setValue("admin");
+        password.setId("password");
+        password.setHelperText(getTranslation("setup.passwordHelp"));
+        again.setId("again");
+        problem.setId("problem");
+        problem.addClassName("problem");
+        problem.getElement().setAttribute("role", "alert");
+        Button submit = new Button(getTranslation("setup.submit"), event -> setUp());
+        submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
+        submit.addClickShortcut(Key.ENTER);
+        submit.setId("submit");
+        add(
+                new H1(getTranslation("setup.title")),
+                node,
+                new Paragraph(getTranslation("setup.help")),
+                code,
+                name,
+                password,
+                again,
+                submit,
+                problem);
+    }
+
+    private void setUp() {
+        if (!password.getValue().equals(again.getValue())) {
+            problem.setText(getTranslation("setup.different"));
+            return;
+        }
+        try {
+            CurrentUser.begin(
+                    CurrentUser.management()
+                            .setUp(
+                                    code.getValue(),
+                                    name.getValue(),
+                                    password.getValue(),
+                                    CurrentUser.from()));
+            boolean isAlone = CurrentUser.operator().setup().isAlone();
+            getUI().ifPresent(ui -> ui.navigate(isAlone ? "guide" : "welcome"));
+        } catch (ManagementException e) {
+            problem.setText(ErrorMessages.text(this, e));
+        }
+    }
+
+    @Override
+    public void beforeEnter(BeforeEnterEvent event) {
+        if (!CurrentUser.management().needsSetUp()) {
+            event.forwardTo(LoginView.class);
+        }
+    }
+
+    @Override
+    public String getPageTitle() {
+        return getTranslation("setup.title");
+    }
+}

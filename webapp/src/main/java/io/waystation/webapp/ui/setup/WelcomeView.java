@@ -1,0 +1,82 @@
+package io.waystation.webapp.ui.setup;
+
+import com.vaadin.flow.component.html.H3;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.html.Pre;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.messaging.MessageDraft;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.MainLayout;
+
+import java.util.List;
+import java.util.Map;
+
+/** After the first start: how an application sends and receives here, and a message to try it. */
+@Route(value = "welcome", layout = MainLayout.class)
+public final class WelcomeView extends ConsoleView {
+
+    private static final long serialVersionUID = 1;
+
+    private static final String TOPIC = "first-steps";
+    private static final MessageDraft HELLO =
+            new MessageDraft(TOPIC, "", List.of(), Map.of(), "Hello");
+
+    private final Pre producer = new Pre();
+    private final Pre consumer = new Pre();
+    private final Paragraph sent = new Paragraph();
+    private final Paragraph refused = new Paragraph();
+
+    public WelcomeView() {
+        super("welcome.title");
+        producer.setId("producer-snippet");
+        consumer.setId("consumer-snippet");
+        sent.setId("sent");
+        refused.setId("refused");
+        refused.addClassName("problem");
+        action(
+                Action.SEND_MESSAGE,
+                "send-test",
+                () ->
+                        sent.setText(
+                                getTranslation(
+                                        "messages.sent", operator().messages().send(HELLO))));
+        add(
+                refused,
+                new Paragraph(getTranslation("welcome.help")),
+                new H3(getTranslation("welcome.send")),
+                producer,
+                new H3(getTranslation("welcome.receive")),
+                consumer,
+                sent);
+    }
+
+    @Override
+    public void refresh() {
+        String why = operator().setup().refusal();
+        refused.setText(getTranslation("guide.refused", why));
+        refused.setVisible(!why.isEmpty());
+        String nameServers = operator().status().nameServers();
+        producer.setText(
+                """
+                DefaultMQProducer producer = new DefaultMQProducer("my-producers");
+                producer.setNamesrvAddr("%s");
+                producer.start();
+                producer.send(new Message("%s", "Hello".getBytes(StandardCharsets.UTF_8)));\
+                """
+                        .formatted(nameServers, TOPIC));
+        consumer.setText(
+                """
+                DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("my-consumers");
+                consumer.setNamesrvAddr("%s");
+                consumer.subscribe("%s", "*");
+                consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
+                    messages.forEach(message -> System.out.println(new String(message.getBody())));
+                    return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+                });
+                consumer.start();\
+                """
+                        .formatted(nameServers, TOPIC));
+    }
+}

@@ -1,0 +1,94 @@
+package io.waystation.webapp.ui.site;
+
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.Action;
+import io.waystation.management.service.Operator;
+import io.waystation.management.site.Sites;
+import io.waystation.webapp.ui.LiveView;
+import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.Rows;
+
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** The link between two sites, and its procedures. */
+@Route(value = "sites", layout = MainLayout.class)
+public final class SitesView extends LiveView<List<Sites.Link>> {
+    private static final long serialVersionUID = 1;
+
+    private final Grid<Sites.Link> grid = new Grid<>();
+    private final Rows<Sites.Link> links = new Rows<>(Sites.Link::group);
+
+    public SitesView() {
+        super("sites.title");
+        configureGrid();
+        offer(
+                Action.SWITCH_OVER,
+                "switchover",
+                (sites, link) -> sites.switchover(link.mirror(), link.group()));
+        offer(
+                Action.FAIL_OVER,
+                "failover",
+                (sites, link) -> sites.failover(link.mirror(), link.group()));
+        offer(
+                Action.RESEED_MIRROR,
+                "reseed",
+                (sites, link) -> sites.reseed(link.mirror(), link.group()));
+        add(new Paragraph(getTranslation("sites.help")), grid);
+    }
+
+    private void configureGrid() {
+        grid.setId("links");
+        grid.setItems(links);
+        grid.setEmptyStateText(getTranslation("sites.none"));
+        grid.addColumn(Sites.Link::group).setHeader(getTranslation("overview.group"));
+        grid.addColumn(link -> link.primary() + " → " + link.mirror())
+                .setHeader(getTranslation("sites.direction"));
+        grid.addColumn(link -> getTranslation("sites.state." + link.state()))
+                .setHeader(getTranslation("overview.state"));
+        grid.addColumn(this::lag).setHeader(getTranslation("sites.lag"));
+        grid.addColumn(Sites.Link::detail).setHeader(getTranslation("sites.detail"));
+        widen(grid);
+    }
+
+    private String lag(Sites.Link link) {
+        return link.lagBytes() < 0
+                ? "?"
+                : getTranslation(
+                        "sites.lagValue",
+                        link.lagMessages(),
+                        link.lagBytes(),
+                        link.lagSeconds() < 0 ? "?" : link.lagSeconds());
+    }
+
+    private void offer(Action action, String id, BiConsumer<Sites, Sites.Link> procedure) {
+        action(
+                action,
+                id,
+                () -> withChosen(links.chosenIn(grid), link -> ask(id, link, procedure)));
+    }
+
+    private void ask(String id, Sites.Link link, BiConsumer<Sites, Sites.Link> procedure) {
+        Sites sites = operator().sites();
+        confirm(
+                getTranslation("sites." + id, link.group(), link.mirror()),
+                getTranslation("sites." + id + "Help", link.primary(), lag(link)),
+                () ->
+                        inBackground(
+                                () -> procedure.accept(sites, link),
+                                getTranslation("sites." + id + "Done")));
+    }
+
+    @Override
+    public List<Sites.Link> look(Operator operator) {
+        return operator.sites().isLinked() ? operator.sites().status() : List.of();
+    }
+
+    @Override
+    public void show(List<Sites.Link> seen) {
+        links.show(seen);
+    }
+}
