@@ -1,7 +1,6 @@
 package io.waystation.broker.acl;
 
-import io.waystation.broker.node.SiteFilter;
-import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.group.Names;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.access.ClientRights;
@@ -20,16 +19,16 @@ import io.waystation.wire.net.RequestHandler;
 public final class AccessGate implements RequestHandler {
     private final ClientAccess access;
     private final SeenClients clients;
-    private final SiteFilter requests;
+    private final RequestHandler requests;
 
-    public AccessGate(ClientAccess access, SeenClients clients, SiteFilter requests) {
+    public AccessGate(ClientAccess access, SeenClients clients, RequestHandler requests) {
         this.access = access;
         this.clients = clients;
         this.requests = requests;
     }
 
     @Override
-    public void handle(RemotingChannel channel, RemotingCommand request) {
+    public void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
         AccessRules rules = access.rules();
         if (!isLookedAt(rules, request)) {
             requests.handle(channel, request);
@@ -63,7 +62,7 @@ public final class AccessGate implements RequestHandler {
     private static String refusal(AccessRules rules, String accessKey, RemotingCommand request) {
         ClientRights user = rules.users().get(accessKey);
         if (user == null) {
-            return "there is no client user " + BrokerContext.shown(accessKey);
+            return "there is no client user " + Names.printable(accessKey);
         }
         if (!new Credentials(accessKey, user.secretKey()).haveSigned(request)) {
             return "the request is not signed with the secret key of client user " + accessKey;

@@ -1,7 +1,6 @@
 package io.waystation.broker.acl;
 
 import io.waystation.broker.group.Names;
-import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.spi.access.ClientRights;
 import io.waystation.spi.access.Permission;
 import io.waystation.wire.RemotingCommand;
@@ -140,6 +139,6 @@ final class RequestPermissions {
 
     private static String lacks(ClientRights user, Permission needed, String of, String name) {
         return "client user %s lacks %s on %s %s"
-                .formatted(user.accessKey(), needed, of, BrokerContext.shown(name));
+                .formatted(user.accessKey(), needed, of, Names.printable(name));
     }
 }

@@ -1,6 +1,6 @@
 package io.waystation.broker.acl;
 
-import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.group.Names;
 import io.waystation.spi.env.NodeClock;
 
 import java.net.InetSocketAddress;
@@ -33,13 +33,13 @@ public final class SeenClients {
      * @param refusal empty: there is nothing against it
      */
     void heard(String clientId, InetSocketAddress from, String accessKey, String refusal) {
-        String id = BrokerContext.shown(clientId);
+        String id = Names.printable(clientId);
         if (byId.size() < CLIENTS_MAX || byId.containsKey(id)) {
             String facts =
                     String.join(
                             "\t",
                             from.getAddress().getHostAddress(),
-                            BrokerContext.shown(accessKey),
+                            Names.printable(accessKey),
                             refusal);
             byId.put(id, new Seen(facts, clock.monotonicNs()));
         }

@@ -1,6 +1,6 @@
 package io.waystation.broker.filter;
 
-import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.group.Names;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.BodyException;
@@ -36,7 +36,7 @@ public interface MessageFilter extends IntPredicate {
                     throw new WireException(
                             ResponseCode.SYSTEM_ERROR,
                             "filtering by "
-                                    + BrokerContext.shown(subscription.expressionType())
+                                    + Names.printable(subscription.expressionType())
                                     + " is not supported");
         };
     }

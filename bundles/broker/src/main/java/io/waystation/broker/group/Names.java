@@ -58,6 +58,12 @@ public final class Names {
                 .formatted(group, GROUP_CHARS_MAX);
     }
 
+    /** Returns a name from a client, shortened and without control characters, for error texts. */
+    public static String printable(String name) {
+        String text = name.length() > 64 ? name.substring(0, 64) + "..." : name;
+        return text.replaceAll("[^ -~]", "?");
+    }
+
     public static boolean isRetry(String topic) {
         return topic.startsWith(RETRY_PREFIX);
     }

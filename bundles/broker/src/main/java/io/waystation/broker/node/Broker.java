@@ -142,7 +142,8 @@ public final class Broker implements AutoCloseable {
                     new ZoneRule(
                             options.zone(), node.clientZones(), node.routes(), engine::isMaster);
             sessions = new Sessions(engine, environment.clock(), zones);
-            traffic = new Traffic(environment.clock(), new ZoneTraffic(zones, engine.view()));
+            traffic =
+                    new Traffic(environment.clock(), new ZoneTraffic(zones::zoneOf, engine.view()));
             clients = new SeenClients(environment.clock());
             BrokerContext context =
                     new BrokerContext(
@@ -372,7 +373,7 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    private void handle(RemotingChannel channel, RemotingCommand request) {
+    private void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
         AccessGate ready = requests;
         if (ready == null || isStopping) {
             ClientCompatibility.fail(

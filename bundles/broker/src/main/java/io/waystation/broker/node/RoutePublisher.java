@@ -16,7 +16,6 @@ import java.util.List;
 
 /** Tells name servers where the group is and what topics it has. On the group's executor. */
 public final class RoutePublisher {
-    public static final long MASTER_ID = 0;
 
     private final RouteRegistry registry;
     private final BrokerOptions options;
@@ -62,7 +61,7 @@ public final class RoutePublisher {
         topics.add(single(Names.replyTopic(options.cluster())));
         engine.view().topics().forEach(topic -> topics.add(route(topic)));
         registry.publishTopics(options.group(), term, topics);
-        publish(MASTER_ID, masterAddress);
+        publish(BrokerOptions.Replicas.MASTER_ID, masterAddress);
     }
 
     /** Mastership is over: what this replica has can be read on, if there are others. */

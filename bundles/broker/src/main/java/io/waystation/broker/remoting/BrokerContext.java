@@ -4,6 +4,7 @@ import io.waystation.broker.acl.SeenClients;
 import io.waystation.broker.group.ConsumerGroupSettings;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupView;
+import io.waystation.broker.group.Names;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.stats.Traffic;
@@ -61,7 +62,7 @@ public record BrokerContext(
 
     public static WireException noTopic(String name) {
         return new WireException(
-                ResponseCode.TOPIC_NOT_EXIST, "topic " + shown(name) + " does not exist");
+                ResponseCode.TOPIC_NOT_EXIST, "topic " + Names.printable(name) + " does not exist");
     }
 
     /**
@@ -147,11 +148,5 @@ public record BrokerContext(
                 .put(address)
                 .putInt(host.port())
                 .flip();
-    }
-
-    /** A name that came from outside, fit for a log line. */
-    public static String shown(String name) {
-        String text = name.length() > 64 ? name.substring(0, 64) + "..." : name;
-        return text.replaceAll("[^ -~]", "?");
     }
 }

@@ -92,6 +92,9 @@ public record BrokerOptions(
             GroupOptions options,
             long quarantineBytesMax,
             boolean forcesToDevice) {
+        /** The broker id under which clients know the master. */
+        public static final long MASTER_ID = 0;
+
         public static final Replicas ALONE =
                 new Replicas(List.of(), 1, GroupOptions.DEFAULT, 0, true);
 

@@ -2,13 +2,13 @@ package io.waystation.broker.stats;
 
 import io.waystation.broker.group.GroupView;
 import io.waystation.broker.group.TopicSettings;
-import io.waystation.broker.remoting.session.ZoneRule;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.net.RemotingChannel;
 
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -18,7 +18,7 @@ import java.util.function.Function;
 public final class ZoneTraffic {
     private static final int COUNTED_MAX = 50_000;
 
-    private final ZoneRule zones;
+    private final BiFunction<RemotingChannel, RemotingCommand, String> zoneOfClient;
     private final GroupView view;
     private final Map<Clients, Counts> counted = new ConcurrentHashMap<>();
 
@@ -27,8 +27,9 @@ public final class ZoneTraffic {
 
     private record Counts(Series written, Series read) {}
 
-    public ZoneTraffic(ZoneRule zones, GroupView view) {
-        this.zones = zones;
+    public ZoneTraffic(
+            BiFunction<RemotingChannel, RemotingCommand, String> zoneOfClient, GroupView view) {
+        this.zoneOfClient = zoneOfClient;
         this.view = view;
     }
 
@@ -51,7 +52,7 @@ public final class ZoneTraffic {
         if (settings == null || !settings.isLocalFirst()) {
             return;
         }
-        Clients clients = new Clients(topic, zones.zoneOf(channel, request));
+        Clients clients = new Clients(topic, zoneOfClient.apply(channel, request));
         Counts counts = counted.get(clients);
         if (counts == null && !clients.zone.isEmpty() && counted.size() < COUNTED_MAX) {
             counts =

@@ -2,6 +2,7 @@ package io.waystation.broker.remoting.admin;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.waystation.broker.group.Names;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.Member;
@@ -103,9 +104,9 @@ public final class MemberProcessor {
         throw new WireException(
                 ResponseCode.SYSTEM_ERROR,
                 "consumer "
-                        + BrokerContext.shown(clientId)
+                        + Names.printable(clientId)
                         + " of group "
-                        + BrokerContext.shown(group)
+                        + Names.printable(group)
                         + " is not online");
     }
 
@@ -160,7 +161,7 @@ public final class MemberProcessor {
         if (asked.isEmpty()) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
-                    "nobody of consumer group " + BrokerContext.shown(group) + " is online");
+                    "nobody of consumer group " + Names.printable(group) + " is online");
         }
         Map<String, Map<MessageQueue, Long>> offsets = new ConcurrentHashMap<>();
         CompletableFuture<?>[] answers =

@@ -3,6 +3,7 @@ package io.waystation.broker.remoting.admin;
 import io.waystation.broker.group.DiskUsage;
 import io.waystation.broker.group.GroupSetup;
 import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.group.Names;
 import io.waystation.broker.group.StateDigest;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
@@ -224,7 +225,7 @@ public final class RuntimeProcessor {
         if (series == null) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
-                    "nothing was counted as " + BrokerContext.shown(name + " of " + key));
+                    "nothing was counted as " + Names.printable(name + " of " + key));
         }
         channel.respond(
                 request.response(ResponseCode.SUCCESS)

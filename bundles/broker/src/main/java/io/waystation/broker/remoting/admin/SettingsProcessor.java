@@ -209,7 +209,7 @@ public final class SettingsProcessor {
         if (group == null) {
             throw new WireException(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
-                    "consumer group " + BrokerContext.shown(name) + " does not exist");
+                    "consumer group " + Names.printable(name) + " does not exist");
         }
         channel.respond(request.response(ResponseCode.SUCCESS).withBody(config(group).encode()));
     }

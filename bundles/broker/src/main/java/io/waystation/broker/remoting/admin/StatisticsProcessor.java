@@ -1,5 +1,6 @@
 package io.waystation.broker.remoting.admin;
 
+import io.waystation.broker.group.Names;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.session.ConsumerSession;
@@ -77,7 +78,7 @@ public final class StatisticsProcessor {
         if (session == null || session.isEmpty()) {
             throw new WireException(
                     ResponseCode.CONSUMER_NOT_ONLINE,
-                    "consumer group " + BrokerContext.shown(group) + " is not online");
+                    "consumer group " + Names.printable(group) + " is not online");
         }
         channel.respond(
                 request.response(ResponseCode.SUCCESS)
@@ -92,7 +93,7 @@ public final class StatisticsProcessor {
         if (members.isEmpty()) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
-                    "producer group " + BrokerContext.shown(group) + " is not online");
+                    "producer group " + Names.printable(group) + " is not online");
         }
         channel.respond(
                 request.response(ResponseCode.SUCCESS)

@@ -167,7 +167,7 @@ public final class AssignmentProcessor {
                     // The client goes on by itself, with the strategy it has.
                     throw new WireException(
                             ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                            "queues are not shared out by " + BrokerContext.shown(strategy));
+                            "queues are not shared out by " + Names.printable(strategy));
         };
     }
 }

@@ -142,7 +142,7 @@ public final class PullProcessor {
                 ? !Names.isLegalGroup(group)
                 : group.length() > Names.GROUP_CHARS_MAX) {
             throw new WireException(
-                    ResponseCode.INVALID_PARAMETER, Names.illegalGroup(BrokerContext.shown(group)));
+                    ResponseCode.INVALID_PARAMETER, Names.illegalGroup(Names.printable(group)));
         }
         TopicSettings topic = context.readable(header.consumerGroup(), header.topic());
         if (header.queueId() < 0 || header.queueId() >= topic.readQueues()) {
@@ -175,7 +175,7 @@ public final class PullProcessor {
             throw new WireException(
                     ResponseCode.SUBSCRIPTION_NOT_EXIST,
                     "nobody of consumer group "
-                            + BrokerContext.shown(header.consumerGroup())
+                            + Names.printable(header.consumerGroup())
                             + " is known here yet");
         }
         refuseForbiddenBroadcast(header, session);

@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.jms;
 
 import io.waystation.broker.group.TopicSettings;
-import io.waystation.broker.node.RoutePublisher;
+import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.env.SerialExecutor;
@@ -85,7 +85,10 @@ public final class JmsHome {
         for (GroupName group : groups) {
             if (!group.equals(self)
                     && routes.replicas(group).stream()
-                            .noneMatch(replica -> replica.brokerId() == RoutePublisher.MASTER_ID)) {
+                            .noneMatch(
+                                    replica ->
+                                            replica.brokerId()
+                                                    == BrokerOptions.Replicas.MASTER_ID)) {
                 return "The first use of JMS requires a master in every broker group; "
                         + group
                         + " has none";

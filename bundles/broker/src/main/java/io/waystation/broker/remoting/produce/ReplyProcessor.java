@@ -1,5 +1,6 @@
 package io.waystation.broker.remoting.produce;
 
+import io.waystation.broker.group.Names;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.session.Sessions;
 import io.waystation.wire.RemotingCommand;
@@ -37,7 +38,7 @@ public final class ReplyProcessor {
             refuse(
                     channel,
                     request,
-                    "client " + BrokerContext.shown(String.valueOf(client)) + " is not connected");
+                    "client " + Names.printable(String.valueOf(client)) + " is not connected");
             return;
         }
         var unused =

@@ -3,7 +3,6 @@ package io.waystation.broker.remoting.produce;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.Refusal;
 import io.waystation.broker.group.Refusal.Reason;
-import io.waystation.broker.node.RoutePublisher;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.spi.env.NodeClock;
@@ -116,7 +115,7 @@ public final class SendForwarder implements AutoCloseable {
 
     private void pass(Sending sending) {
         String master =
-                others().filter(replica -> replica.brokerId() == RoutePublisher.MASTER_ID)
+                others().filter(replica -> replica.brokerId() == BrokerOptions.Replicas.MASTER_ID)
                         .map(BrokerRoute::address)
                         .findFirst()
                         .orElse(engine.site().fence().primaryAddress());

@@ -264,7 +264,7 @@ public final class SendProcessor {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
                     "'"
-                            + BrokerContext.shown(topic)
+                            + Names.printable(topic)
                             + "' is not a legal topic: 1 to 127 letters, digits, % | _ -");
         }
         if (!Names.mayBeSentTo(topic)) {

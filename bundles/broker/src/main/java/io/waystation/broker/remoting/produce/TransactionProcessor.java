@@ -1,6 +1,7 @@
 package io.waystation.broker.remoting.produce;
 
 import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.Names;
 import io.waystation.broker.group.Refusal;
 import io.waystation.broker.group.TransactionCheck;
 import io.waystation.broker.group.TransactionEnd;
@@ -83,7 +84,7 @@ public final class TransactionProcessor {
             if (request.isOneWay()) {
                 LOG.info(
                         "The end of a transaction of producer group {} is refused: {}",
-                        BrokerContext.shown(producerGroup),
+                        Names.printable(producerGroup),
                         refusal.text());
             }
             channel.respond(Refusals.response(request, refusal));

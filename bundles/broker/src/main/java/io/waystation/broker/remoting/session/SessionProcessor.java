@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.session;
 
 import io.waystation.broker.filter.MessageFilter;
-import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.group.Names;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
@@ -42,14 +42,14 @@ public final class SessionProcessor {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
                     "after an election members of group "
-                            + BrokerContext.shown(group)
+                            + Names.printable(group)
                             + " are still to be heard of");
         }
         List<Member> members = sessions.sharers(channel, request, group);
         if (members.isEmpty()) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
-                    "no consumer of group " + BrokerContext.shown(group) + " is known here");
+                    "no consumer of group " + Names.printable(group) + " is known here");
         }
         channel.respond(
                 request.response(ResponseCode.SUCCESS)

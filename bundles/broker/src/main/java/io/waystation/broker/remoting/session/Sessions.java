@@ -5,7 +5,6 @@ import io.waystation.broker.group.ConsumerGroupSettings;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.Names;
 import io.waystation.broker.group.Refusal;
-import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.PendingOffsetResets;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.wire.RemotingCommand;
@@ -179,7 +178,7 @@ public final class Sessions {
             if (!Names.isLegalGroup(consumer.groupName())) {
                 throw new WireException(
                         ResponseCode.INVALID_PARAMETER,
-                        Names.illegalGroup(BrokerContext.shown(consumer.groupName())));
+                        Names.illegalGroup(Names.printable(consumer.groupName())));
             }
         }
     }

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.waystation.broker.node.BrokerFixture;
 import io.waystation.broker.node.BrokerFixture.Client;
-import io.waystation.broker.node.RoutePublisher;
+import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -58,7 +58,7 @@ final class SendForwarderTest {
 
     /** Tells a replica where the master is. */
     private static void follow(BrokerFixture replica, String address) {
-        publish(replica, address, RoutePublisher.MASTER_ID);
+        publish(replica, address, BrokerOptions.Replicas.MASTER_ID);
     }
 
     private static void publish(BrokerFixture replica, String address, long brokerId) {
