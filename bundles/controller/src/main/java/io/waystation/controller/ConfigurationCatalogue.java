@@ -4,12 +4,16 @@ import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.replication.GroupOptions;
+import io.waystation.spi.replication.ZonePolicy;
 import io.waystation.spi.route.ZoneNetworks;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -60,7 +64,17 @@ public final class ConfigurationCatalogue {
                             new Nodes(),
                             "Nodes that have a replica, the preferred master first. To change it,"
                                     + " broker-group add-replica and remove-replica look first"
-                                    + " whether it can be."));
+                                    + " whether it can be."),
+                    new Option(
+                            ZonePolicy.MIN_ZONES,
+                            new Whole(1, 9),
+                            "The number of zones that must store a message before strategy sync or"
+                                    + " raft acknowledges it. Default: 1."),
+                    new Option(
+                            ZonePolicy.BELOW_MIN_ZONES,
+                            new Choice(List.of("refuse", "degrade")),
+                            "What the group does while fewer zones are in sync: refuse writes (the"
+                                    + " default), or continue in the surviving zones."));
 
     /** Of each node: {@code node.NAME.OPTION}. */
     public static final Option DRAINED =
@@ -86,6 +100,10 @@ public final class ConfigurationCatalogue {
 
     /** More make decisions slower, and none safer. */
     public static final int VOTERS_MAX = 5;
+
+    /** Group options that nodes at feature level 1 would ignore. */
+    private static final Set<String> LEVEL_2_OPTIONS =
+            Set.of(ZonePolicy.MIN_ZONES, ZonePolicy.BELOW_MIN_ZONES);
 
     private static final Pattern NODE_KEY =
             Pattern.compile("node\\.([A-Za-z0-9._-]{1,64})\\." + Configuration.DRAINED);
@@ -212,6 +230,18 @@ public final class ConfigurationCatalogue {
         checkValue(key, value, option);
         if (option.name().equals(GroupOptions.STRATEGY) && value.equals(RAFT)) {
             checkForced(group);
+        }
+    }
+
+    /**
+     * Checks that all nodes understand a group option.
+     *
+     * @throws WaystationException ({@code ERROR}) if it needs a higher feature level
+     */
+    public static void checkLevel(String key, ClusterFeatures features) {
+        Matcher matcher = KEY.matcher(key);
+        if (matcher.matches() && LEVEL_2_OPTIONS.contains(matcher.group(2))) {
+            features.require(FeatureLevel.V2, "The option " + key);
         }
     }
 

@@ -36,7 +36,7 @@ final class ClusterCheck {
     /** By index, the terms of the frames whose producers have to wait for the commit. */
     private final Map<Long, Term> promisedUnderSync = new HashMap<>();
 
-    private final Map<Long, Long> copiesAtCommit = new HashMap<>();
+    private final Map<Long, List<NodeId>> copiesAtCommit = new HashMap<>();
     private final Map<Long, String> acknowledgedEarly = new HashMap<>();
     private final Set<Long> quarantined = new HashSet<>();
     private final LossCheck losses;
@@ -115,7 +115,7 @@ final class ClusterCheck {
 
     private void countCopies(LogFrame frame) {
         if (frame.kind() == FrameKind.RECORD) {
-            long copies =
+            List<NodeId> copies =
                     nodes.stream()
                             .filter(
                                     node ->
@@ -124,7 +124,8 @@ final class ClusterCheck {
                                                             .equals(
                                                                     node.durableTerm(
                                                                             frame.index())))
-                            .count();
+                            .map(ClusterNode::id)
+                            .toList();
             copiesAtCommit.put(BatchRecord.of(frame.payload()).position(), copies);
         }
     }
@@ -169,29 +170,39 @@ final class ClusterCheck {
      * A send is acknowledged.
      *
      * @param copiesMin that it was promised under strategy sync
+     * @param zonesMin the number of zones that these copies must be in
      */
-    void acknowledged(ClusterNode node, SendProbe send, int copiesMin) {
+    void acknowledged(ClusterNode node, SendProbe send, int copiesMin, int zonesMin) {
         MessageLog log = node.store().log();
         long index = log.indexOf(send.messages().getLast().position());
         LogFrame frame = index > 0 ? log.read(index) : null;
         losses.acknowledged(send, frame);
         if (frame != null && isPromisedUnderSync(frame)) {
-            acknowledgedUnderSync(send, frame, copiesMin);
+            acknowledgedUnderSync(send, frame, copiesMin, zonesMin);
         } else {
             acknowledgedEarly(node, send, index);
         }
     }
 
-    private void acknowledgedUnderSync(SendProbe send, LogFrame frame, int copiesMin) {
+    private void acknowledgedUnderSync(
+            SendProbe send, LogFrame frame, int copiesMin, int zonesMin) {
         send.checkCommitted();
         long position = BatchRecord.of(frame.payload()).position();
         // Who commits in vain was asked before what it had.
-        long copies =
-                truth.isGivenUp(frame) ? copiesMin : copiesAtCommit.getOrDefault(position, 0L);
+        if (truth.isGivenUp(frame)) {
+            return;
+        }
+        List<NodeId> copies = copiesAtCommit.getOrDefault(position, List.of());
         Violation.unless(
-                copies >= copiesMin,
+                copies.size() >= copiesMin,
                 Rule.ENOUGH_COPIES,
                 "message %s is acknowledged with %s copies",
+                send.firstNumber(),
+                copies.size());
+        Violation.unless(
+                copies.stream().map(TwoRooms::zone).distinct().count() >= zonesMin,
+                Rule.ENOUGH_ZONES,
+                "message %s is acknowledged with copies only on %s",
                 send.firstNumber(),
                 copies);
     }

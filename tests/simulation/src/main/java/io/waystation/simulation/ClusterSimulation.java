@@ -35,6 +35,7 @@ public final class ClusterSimulation implements Misfortune.Repairs {
     private static final int PAUSE_MAX_NS = (int) (16 * MS);
     private static final int MISFORTUNE_ONE_IN = 60;
     private static final int LOOK_ONE_IN = 10;
+    private static final int ZONE_CRASH_ONE_IN = 300;
     private static final int COMMANDS_PER_ROUND_MAX = 500;
     private static final int NODES = 3;
     private static final int VOTERS = 5;
@@ -54,6 +55,7 @@ public final class ClusterSimulation implements Misfortune.Repairs {
     private final Operators operators;
     private final LossCheck losses = new LossCheck(truth);
     private final @Nullable UncleanElections uncleanElections;
+    private boolean hasZones;
 
     /** What a run has come by: to see that it was worth running. */
     public record Report(
@@ -136,6 +138,13 @@ public final class ClusterSimulation implements Misfortune.Repairs {
         controller.order(new GroupCommand.Configure(Life.GROUP, members));
     }
 
+    /** Places the nodes in {@link TwoRooms} with {@code minZones=2}; whole rooms then fail too. */
+    public ClusterSimulation inTwoRooms() {
+        hasZones = true;
+        controller.order(TwoRooms.configuration());
+        return this;
+    }
+
     /**
      * @throws Violation when a checker finds something
      */
@@ -186,6 +195,9 @@ public final class ClusterSimulation implements Misfortune.Repairs {
             if (random.nextInt(MISFORTUNE_ONE_IN) == 0) {
                 misfortune.strike();
             }
+            if (hasZones && random.nextInt(ZONE_CRASH_ONE_IN) == 0) {
+                misfortune.crashZone();
+            }
             ClusterNode node = target();
             if (uncleanElections != null && random.nextInt(LOOK_ONE_IN) == 0) {
                 uncleanElections.look(node);
@@ -201,8 +213,14 @@ public final class ClusterSimulation implements Misfortune.Repairs {
     private void giveCommand(ClusterNode node) {
         promises.givenTo(node.life());
         int copiesMin = node.copiesMin();
+        int zonesMin = TwoRooms.promisedBy(node);
         SendProbe.Check ofSend =
-                send -> check.acknowledged(node, send, Math.min(copiesMin, node.copiesMin()));
+                send ->
+                        check.acknowledged(
+                                node,
+                                send,
+                                Math.min(copiesMin, node.copiesMin()),
+                                Math.min(zonesMin, TwoRooms.promisedBy(node)));
         if (uncleanElections == null) {
             workload.giveCommand(node.life().engine(), ofSend);
         } else {

@@ -73,6 +73,25 @@ final class Misfortune {
         }
     }
 
+    /** The replicas and the voter of one room lose power together. */
+    void crashZone() {
+        String zone = random.nextBoolean() ? "east" : "west";
+        long outageNs = random.nextLong(5000 * MS);
+        boolean isSilent = random.nextBoolean();
+        for (ClusterNode node : nodes) {
+            if (TwoRooms.zone(node.id()).equals(zone)) {
+                repairs.crash(node, isSilent);
+                loop.after(outageNs, () -> repairs.start(node));
+            }
+        }
+        for (NodeId voter : controller.voters()) {
+            if (TwoRooms.zone(voter).equals(zone) && controller.isUp(voter)) {
+                controller.crash(voter);
+                loop.after(outageNs, () -> startVoter(voter));
+            }
+        }
+    }
+
     private ClusterNode anyNode() {
         return nodes.get(random.nextInt(nodes.size()));
     }

@@ -36,6 +36,9 @@ public final class Violation extends RuntimeException {
         ELECTABLE_HAS_ALL,
         /** What is acknowledged has as many durable copies as the group's options say. */
         ENOUGH_COPIES,
+
+        /** An acknowledged message is durable in as many zones as {@code minZones} requires. */
+        ENOUGH_ZONES,
         /** Nothing commits but by the master, and a term has one. */
         ONE_MASTER_PER_TERM,
         /** While a master may act alone, no other is elected. */

@@ -29,6 +29,7 @@ import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicationStrategy;
+import io.waystation.spi.replication.ZonePolicy;
 
 import org.junit.jupiter.api.Test;
 
@@ -203,6 +204,29 @@ class ClusterPlantedFaultTest {
         assertFinds(
                 Set.of(Rule.ENOUGH_COPIES),
                 toldOtherwise((decision, context) -> withoutOptions(decision)));
+    }
+
+    @Test
+    void findsAMasterThatCountsReplicasInsteadOfZones() {
+        assertFinds(
+                Set.of(Rule.ENOUGH_ZONES),
+                toldOtherwise((decision, context) -> withZonePerNode(decision)),
+                (seed, faults) -> sync(seed, faults).inTwoRooms());
+    }
+
+    private static GroupDecision withZonePerNode(GroupDecision decision) {
+        Map<String, String> options = new TreeMap<>(decision.options());
+        options.replaceAll((name, value) -> name.startsWith(ZonePolicy.ZONE_PREFIX) ? name : value);
+        return new GroupDecision(
+                decision.group(),
+                decision.version(),
+                decision.term(),
+                decision.master(),
+                decision.inSync(),
+                decision.members(),
+                options,
+                decision.era(),
+                decision.reach());
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.waystation.controller.Configuration;
 import io.waystation.controller.ConfigurationCatalogue;
 import io.waystation.controller.ConfigurationDocument;
 import io.waystation.controller.ControllerState;
+import io.waystation.controller.GroupOptionRules;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.Revision;
 import io.waystation.controller.Verdict;
@@ -101,14 +102,17 @@ final class ConfigurationChanges implements ConfigurationDocument {
     }
 
     /** Voters take what they are asked for: they look at order and bounds alone. */
-    private static void check(ReplaceConfiguration command, ControllerState state) {
+    private void check(ReplaceConfiguration command, ControllerState state) {
         Configuration.difference(state.configuration().values(), command.values())
                 .forEach(
                         (key, change) -> {
                             if (change.after() != null) {
                                 ConfigurationCatalogue.check(key, change.after(), state);
+                                ConfigurationCatalogue.checkLevel(
+                                        key, node.environment().features());
                             }
                         });
+        GroupOptionRules.check(state, command.values());
         if (state.apply(command).verdict() == Verdict.INVALID) {
             throw refused("The configuration is too large, or a text in it too long");
         }

@@ -41,11 +41,9 @@ final class InSyncSet {
         return union;
     }
 
-    /** The smallest size that the set may have now. */
-    int sizeMin() {
-        return proposed == null
-                ? confirmed.inSync().size()
-                : Math.min(confirmed.inSync().size(), proposed.size());
+    /** Returns the proposed set, or the confirmed one if no change is in flight. */
+    Set<NodeId> next() {
+        return proposed == null ? confirmed.inSync() : proposed;
     }
 
     boolean isChanging() {

@@ -16,9 +16,10 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.mastership.GroupDecision;
-import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 import io.waystation.spi.replication.ReplicaContext;
+import io.waystation.spi.replication.ZonePolicy;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ final class MasterRole implements Role {
     /** Of the last frame that starts the term. */
     private long startIndex = NOT_STARTED;
 
-    private GroupOptions options;
+    private WriteQuorum quorum;
     private long committedIndex;
     private boolean isRuling;
     private boolean hasLapsed;
@@ -70,19 +71,15 @@ final class MasterRole implements Role {
         this.log = log;
         this.ownPromise = ownPromise;
         this.answers = new Answers(ownPromise.unlessNamed(election));
-        this.options = options(election);
+        this.quorum = WriteQuorum.of(context.ports().options(), election);
         this.term = election.term();
         this.inSync = new InSyncSet(context.ports().mastership(), election);
         this.lag = new LagWatch(lagMaxNs());
         gone.forEach(node -> follower(node).disconnect());
     }
 
-    private GroupOptions options(GroupDecision decision) {
-        return context.ports().options().with(decision.options());
-    }
-
     private long lagMaxNs() {
-        return TimeUnit.MILLISECONDS.toNanos(options.inSyncLagMs());
+        return TimeUnit.MILLISECONDS.toNanos(quorum.options().inSyncLagMs());
     }
 
     Term term() {
@@ -120,9 +117,8 @@ final class MasterRole implements Role {
         if (!isRuling || !inTerm.equals(term)) {
             throw new WaystationException(Category.RETRY, "Not master in term " + inTerm);
         }
-        if (isBelowMinimum(inSync.sizeMin())) {
-            throw new WaystationException(Category.RETRY, tooFew());
-        }
+        checkQuorum(inSync.confirmed().inSync());
+        checkQuorum(inSync.next());
         if (isFenced()) {
             throw new WaystationException(Category.RETRY, noLease());
         }
@@ -154,15 +150,17 @@ final class MasterRole implements Role {
      * hold for all that is not answered yet.
      */
     void decided(GroupDecision decision) {
-        boolean wasEnough = !isBelowMinimum(inSync.confirmed().inSync().size());
+        boolean wasEnough = refusal(inSync.confirmed().inSync()) == null;
         inSync.confirm(decision);
         followers.keySet().retainAll(decision.members().keySet());
-        options = options(decision);
+        quorum = WriteQuorum.of(context.ports().options(), decision);
         answers.change(ownPromise.unlessNamed(decision), log.lastIndex());
         lag.lagMaxNs(lagMaxNs());
-        if (isRuling && wasEnough && isBelowMinimum(decision.inSync().size())) {
-            context.listener().onDoubt(tooFew());
+        String refusal = refusal(decision.inSync());
+        if (isRuling && wasEnough && refusal != null) {
+            context.listener().onDoubt(refusal);
         }
+        updateZoneAlarm();
         reconsider();
         advance();
     }
@@ -216,6 +214,7 @@ final class MasterRole implements Role {
     @Override
     public void leave() {
         hasLeft = true;
+        updateZoneAlarm();
         if (isRuling) {
             context.listener().onSlave(term, null);
         }
@@ -364,10 +363,25 @@ final class MasterRole implements Role {
                 && follower.durableIndex() >= lag.lastMarked();
     }
 
-    private boolean isBelowMinimum(int size) {
-        return answers.promise() == Promise.ALL_IN_SYNC
-                && options.belowMinimum() == BelowMinimum.REFUSE
-                && size < options.minInSync();
+    private @Nullable String refusal(Set<NodeId> replicas) {
+        return answers.promise() == Promise.ALL_IN_SYNC ? quorum.refusal(replicas) : null;
+    }
+
+    private void checkQuorum(Set<NodeId> replicas) {
+        String refusal = refusal(replicas);
+        if (refusal != null) {
+            throw new WaystationException(Category.RETRY, refusal);
+        }
+    }
+
+    private void updateZoneAlarm() {
+        GroupDecision decision = inSync.confirmed();
+        boolean applies = !hasLeft && ownPromise.unlessNamed(decision) == Promise.ALL_IN_SYNC;
+        if (applies && !quorum.zones().isMetBy(decision.inSync())) {
+            context.listener().alarms().raise(quorum.zones().alarm());
+        } else {
+            context.listener().alarms().clear(ZonePolicy.ALARM, "");
+        }
     }
 
     // --- promises
@@ -394,6 +408,7 @@ final class MasterRole implements Role {
             if (!isRuling) {
                 isRuling = true;
                 context.listener().onMaster(term);
+                updateZoneAlarm();
             }
         }
         acknowledge();
@@ -444,13 +459,6 @@ final class MasterRole implements Role {
             context.listener().onDoubt(noLease());
         }
         hasLapsed = isOver;
-    }
-
-    private String tooFew() {
-        return "of the replicas "
-                + inSync.confirmed().inSync().size()
-                + " are in sync, and writes need "
-                + options.minInSync();
     }
 
     private static String noLease() {

@@ -32,13 +32,13 @@ class InSyncSetTest {
         set.propose(Set.of(A, C));
         assertTrue(set.isChanging());
         assertEquals(Set.of(A, B, C), set.needed());
-        assertEquals(2, set.sizeMin());
+        assertEquals(Set.of(A, C), set.next());
     }
 
     @Test
     void asksForTheSameUntilTheControllerHasDecided() {
         set.propose(Set.of(A));
-        assertEquals(1, set.sizeMin());
+        assertEquals(Set.of(A), set.next());
         set.ask();
         assertEquals(List.of("5 [a]", "5 [a]"), asked);
         set.confirm(decision(6, Set.of(A)));

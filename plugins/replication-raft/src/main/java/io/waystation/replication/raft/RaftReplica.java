@@ -46,6 +46,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     private final Entrance entrance;
     private final WantedMembers wanted = new WantedMembers();
     private final Leadership leadership;
+    private final ZoneGate zones;
 
     /** Null before it is in the group, and when it is closed. */
     private @Nullable RaftLog log;
@@ -55,6 +56,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
 
     private @Nullable Scheduled nextTick;
     private long committedAtTick;
+    private boolean isClosed;
 
     /** When there was a leader last. */
     private long ledNs;
@@ -78,6 +80,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         this.ledNs = context.environment().clock().monotonicNs();
         this.masteredNs = ledNs;
         this.leadership = new Leadership(context.node(), context.environment().clock(), wanted);
+        this.zones = new ZoneGate(context, index -> log == null ? Set.of() : log.holding(index));
     }
 
     /** Nodes that may have a replica, too. */
@@ -126,7 +129,13 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         if (open == null) {
             throw new WaystationException(Category.RETRY, "The replica takes no part");
         }
+        zones.checkWritable();
         open.propose(inTerm.value(), record);
+    }
+
+    @Override
+    public void checkWritable(Term inTerm) {
+        zones.checkWritable();
     }
 
     /** The Raft group has a channel of its own; this is from replicas that are not in it. */
@@ -157,6 +166,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
 
     @Override
     public void close() {
+        isClosed = true;
         if (nextTick != null) {
             nextTick.cancel();
         }
@@ -213,6 +223,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
                 others().forEach(node -> send(node, Kind.IS_MEMBER));
             }
         }
+        zones.tick(committedAtTick);
         committedAtTick = committed;
         if (!now.equals(inSync)) {
             inSync = now;
@@ -229,7 +240,19 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
 
     @Override
     public void want(GroupWish wish) {
-        context.executor().execute(() -> wanted.want(wish.members(), wish.drained()));
+        context.executor().execute(() -> apply(wish));
+    }
+
+    private void apply(GroupWish wish) {
+        wanted.want(wish.members(), wish.drained());
+        if (isClosed) {
+            return;
+        }
+        try {
+            zones.configure(wish.options());
+        } catch (WaystationException e) {
+            context.listener().onFailure(e);
+        }
     }
 
     @Override
@@ -254,7 +277,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     @Override
     public void committed(long index) {
         committed = index;
-        context.listener().onCommitted(index);
+        zones.committed(index);
     }
 
     @Override
@@ -262,6 +285,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         term = new Term(newTerm);
         withoutMasterNs = context.environment().clock().monotonicNs() - masteredNs;
         isMaster = true;
+        zones.leading(true);
         context.listener().onMaster(term);
     }
 
@@ -269,6 +293,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     public void leaderStopped() {
         isMaster = false;
         context.listener().onSlave(term, null);
+        zones.leading(false);
     }
 
     @Override

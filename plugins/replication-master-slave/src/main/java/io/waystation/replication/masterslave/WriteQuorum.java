@@ -1,0 +1,30 @@
+package io.waystation.replication.masterslave;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.mastership.GroupDecision;
+import io.waystation.spi.replication.GroupOptions;
+import io.waystation.spi.replication.GroupOptions.BelowMinimum;
+import io.waystation.spi.replication.ZonePolicy;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Set;
+
+/** The in-sync sets with which a {@code sync} master accepts writes. Immutable. */
+record WriteQuorum(GroupOptions options, ZonePolicy zones) {
+    /** Applies the options of a decision on top of the node's own. */
+    static WriteQuorum of(GroupOptions own, GroupDecision decision) {
+        return new WriteQuorum(own.with(decision.options()), ZonePolicy.of(decision.options()));
+    }
+
+    /** Returns why writes are refused with this in-sync set, or null if they are accepted. */
+    @Nullable String refusal(Set<NodeId> inSync) {
+        if (options.belowMinimum() == BelowMinimum.REFUSE && inSync.size() < options.minInSync()) {
+            return "of the replicas "
+                    + inSync.size()
+                    + " are in sync, and writes need "
+                    + options.minInSync();
+        }
+        return zones.refuses(inSync) ? zones.refusal() : null;
+    }
+}

@@ -1,0 +1,205 @@
+package io.waystation.replication.raft;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.env.SerialExecutor.Scheduled;
+import io.waystation.spi.replication.GroupOptions.BelowMinimum;
+import io.waystation.spi.replication.ReplicaContext;
+import io.waystation.spi.replication.ZonePolicy;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+/**
+ * Delays a leader's commit notifications, and with them the acknowledgements, until enough zones
+ * store the records. A Raft majority alone may be in one zone.
+ *
+ * <p>If the zones are disconnected or lag for more than {@code inSyncLagMs}, the gate is bypassed
+ * until they catch up. Under {@code refuse}, the sends in flight fail first and new ones are
+ * refused.
+ *
+ * <p>Raft threads call {@link #committed} and {@link #leading}; the rest runs on the group's
+ * executor. The Raft group is never queried under the lock, because it calls in with its own locks
+ * held.
+ */
+final class ZoneGate {
+    /** SOFAJRaft does not report a follower's progress beyond the majority, so it is polled. */
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final ReplicaContext context;
+    private final LongFunction<Set<NodeId>> holders;
+    private volatile ZonePolicy policy;
+    private long lagMaxNs;
+
+    /** Commits that the broker has not been notified of, oldest first. */
+    private final Deque<Commit> delayed = new ArrayDeque<>();
+
+    private long releasedIndex;
+
+    /** Counts the changes of leadership, to discard what was observed under an earlier one. */
+    private long epoch;
+
+    private boolean isLeading;
+    private boolean isPolling;
+    private boolean isBelowMinimum;
+
+    private record Commit(long index, long timeNs, long epoch) {}
+
+    /**
+     * @param holders returns the connected voters that store the log up to an index
+     */
+    ZoneGate(ReplicaContext context, LongFunction<Set<NodeId>> holders) {
+        this.context = context;
+        this.holders = holders;
+        this.policy = StoredZonePolicy.read(context.log().meta());
+        this.lagMaxNs = lagMaxNs(Map.of());
+    }
+
+    private long lagMaxNs(Map<String, String> options) {
+        return TimeUnit.MILLISECONDS.toNanos(context.ports().options().with(options).inSyncLagMs());
+    }
+
+    /** Applies the group's options, also to the records in flight. */
+    void configure(Map<String, String> options) {
+        lagMaxNs = lagMaxNs(options);
+        ZonePolicy next = ZonePolicy.of(options);
+        if (next.equals(policy)) {
+            return;
+        }
+        StoredZonePolicy.write(context.log().meta(), next);
+        synchronized (this) {
+            policy = next;
+            if (next.minZones() == 1) {
+                endBypass();
+            } else if (isBelowMinimum) {
+                bypass();
+            }
+        }
+    }
+
+    /**
+     * @throws WaystationException ({@code RETRY}) if too few zones are in sync for writes
+     */
+    void checkWritable() {
+        if (policy.minZones() == 1 || policy.belowMinZones() == BelowMinimum.DEGRADE) {
+            return;
+        }
+        // Covers repeated sends too: a previous leader's records were released without a check.
+        Commit released = released();
+        boolean isMet = policy.isMetBy(holders.apply(released.index()));
+        update(released, isMet);
+        if (!isMet) {
+            throw new WaystationException(Category.RETRY, policy.refusal());
+        }
+    }
+
+    /**
+     * Detects the loss and the return of a zone.
+     *
+     * @param recentIndex the commit index of the previous tick
+     */
+    void tick(long recentIndex) {
+        Commit released = released();
+        update(
+                released,
+                policy.minZones() == 1
+                        || policy.isMetBy(holders.apply(Math.min(recentIndex, released.index()))));
+    }
+
+    synchronized void committed(long index) {
+        if (!isLeading || isBelowMinimum || policy.minZones() == 1) {
+            release(index);
+            return;
+        }
+        delayed.addLast(new Commit(index, nowNs(), epoch));
+        if (!isPolling) {
+            isPolling = true;
+            context.executor().execute(this::poll);
+        }
+    }
+
+    /** Call before the broker learns that it leads, and after it learns that it no longer does. */
+    synchronized void leading(boolean leads) {
+        epoch++;
+        isLeading = leads;
+        releaseAll();
+        endBypass();
+    }
+
+    private void poll() {
+        for (Commit next = nextDelayed(); next != null; next = nextDelayed()) {
+            if (policy.isMetBy(holders.apply(next.index()))) {
+                release(next.index());
+            } else if (nowNs() - next.timeNs() > lagMaxNs) {
+                update(next, false);
+            } else {
+                Scheduled unused = context.executor().schedule(POLL_NS, this::poll);
+                return;
+            }
+        }
+    }
+
+    private synchronized @Nullable Commit nextDelayed() {
+        isPolling = !delayed.isEmpty();
+        return delayed.peekFirst();
+    }
+
+    private synchronized Commit released() {
+        // Every member "holds" index 0, even a disconnected one.
+        return new Commit(Math.max(1, releasedIndex), nowNs(), epoch);
+    }
+
+    private synchronized void update(Commit observed, boolean isMet) {
+        if (!isLeading || observed.epoch() != epoch) {
+            return;
+        }
+        if (isMet) {
+            endBypass();
+        } else if (!isBelowMinimum) {
+            bypass();
+        }
+    }
+
+    private void bypass() {
+        isBelowMinimum = true;
+        if (policy.belowMinZones() == BelowMinimum.REFUSE) {
+            context.listener().onDoubt(policy.refusal());
+        }
+        context.listener().alarms().raise(policy.alarm());
+        releaseAll();
+    }
+
+    private void endBypass() {
+        if (isBelowMinimum) {
+            isBelowMinimum = false;
+            context.listener().alarms().clear(ZonePolicy.ALARM, "");
+        }
+    }
+
+    private void releaseAll() {
+        if (!delayed.isEmpty()) {
+            release(delayed.getLast().index());
+        }
+    }
+
+    private synchronized void release(long index) {
+        while (!delayed.isEmpty() && delayed.getFirst().index() <= index) {
+            delayed.removeFirst();
+        }
+        if (index > releasedIndex) {
+            releasedIndex = index;
+            context.listener().onCommitted(index);
+        }
+    }
+
+    private long nowNs() {
+        return context.environment().clock().monotonicNs();
+    }
+}
