@@ -55,11 +55,16 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
     NavigableMap<Long, String> addresses() {
         NavigableMap<Long, BrokerRoute> chosen = new TreeMap<>();
         for (BrokerRoute route : reachable()) {
-            chosen.merge(route.brokerId(), route, GroupRoute::newer);
+            chosen.merge(idForClients(route.brokerId()), route, GroupRoute::newer);
         }
         NavigableMap<Long, String> addresses = new TreeMap<>();
         chosen.forEach((id, route) -> addresses.put(id, route.address()));
         return addresses;
+    }
+
+    /** The C++ client reads broker ids as signed 32-bit numbers. */
+    private static long idForClients(long brokerId) {
+        return brokerId == MASTER_ID ? MASTER_ID : 1 + (brokerId - 1) % Integer.MAX_VALUE;
     }
 
     boolean hasMaster() {

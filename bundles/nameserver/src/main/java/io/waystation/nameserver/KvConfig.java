@@ -5,65 +5,98 @@ import io.waystation.wire.WireException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Settings that RocketMQ tools keep at a name server, such as the order of a topic's queues. In
- * memory and bounded: gone when the node stops, as tools that use it expect to write it again.
- * Thread-safe.
+ * Key-value settings that RocketMQ's tools store at each name server, such as the order of a
+ * topic's queues. Thread-safe: reads never block, and changes block until they are durable.
  */
 final class KvConfig {
     static final int ENTRIES_MAX = 10_000;
     static final int TEXT_LENGTH_MAX = 4096;
 
-    /** Under which a topic's {@code orderTopicConf} stands, by topic. */
+    /** Of all entries together: each change rewrites the file. */
+    static final int TOTAL_LENGTH_MAX = 4 << 20;
+
+    /** Holds each topic's {@code orderTopicConf}. */
     static final String ORDER_NAMESPACE = "ORDER_TOPIC_CONFIG";
 
-    private final Map<String, NavigableMap<String, String>> namespaces = new HashMap<>();
-    private int count;
+    private final @Nullable KvFile file;
+    private final Map<KvFile.Key, String> entries = new ConcurrentHashMap<>();
+    private int totalLength;
+
+    /** Creates a configuration that is kept in memory only. */
+    KvConfig() {
+        file = null;
+    }
+
+    /** Loads the configuration from a file, if it exists. */
+    KvConfig(Path path) {
+        file = new KvFile(path);
+        file.read().forEach(this::apply);
+    }
 
     /**
-     * @throws WireException when a text is too long or there are too many entries
+     * @throws WireException if a limit is exceeded or the file cannot be written
      */
     synchronized void put(String namespace, String key, String value) {
         checkLength("namespace", namespace);
         checkLength("key", key);
         checkLength("value", value);
-        boolean isNew = get(namespace, key) == null;
-        if (isNew && count == ENTRIES_MAX) {
+        KvFile.Key name = new KvFile.Key(namespace, key);
+        String before = entries.get(name);
+        if ((before == null && entries.size() >= ENTRIES_MAX)
+                || totalLength - length(name, before) + length(name, value) > TOTAL_LENGTH_MAX) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
-                    "the name server keeps at most " + ENTRIES_MAX + " configuration entries");
+                    "the name server keeps at most %d configuration entries and %d characters"
+                            .formatted(ENTRIES_MAX, TOTAL_LENGTH_MAX));
         }
-        namespaces.computeIfAbsent(namespace, n -> new TreeMap<>()).put(key, value);
-        count += isNew ? 1 : 0;
+        change(name, value);
     }
 
-    synchronized @Nullable String get(String namespace, String key) {
-        return namespace(namespace).get(key);
+    @Nullable String get(String namespace, String key) {
+        return entries.get(new KvFile.Key(namespace, key));
     }
 
     synchronized void delete(String namespace, String key) {
-        NavigableMap<String, String> entries = namespaces.get(namespace);
-        if (entries != null && entries.remove(key) != null) {
-            count--;
-            if (entries.isEmpty()) {
-                namespaces.remove(namespace);
-            }
+        change(new KvFile.Key(namespace, key), null);
+    }
+
+    /** Returns a copy of a namespace's entries. */
+    NavigableMap<String, String> entries(String namespace) {
+        NavigableMap<String, String> found = new TreeMap<>();
+        entries.forEach(
+                (name, value) -> {
+                    if (name.namespace().equals(namespace)) {
+                        found.put(name.key(), value);
+                    }
+                });
+        return found;
+    }
+
+    private void change(KvFile.Key name, @Nullable String value) {
+        if (file != null && !Objects.equals(value, entries.get(name))) {
+            Map<KvFile.Key, String> next = new HashMap<>(entries);
+            next.compute(name, (same, before) -> value);
+            file.write(next);
         }
+        apply(name, value);
     }
 
-    /** A copy; empty when there is no such namespace. */
-    synchronized NavigableMap<String, String> entries(String namespace) {
-        return new TreeMap<>(namespace(namespace));
+    private void apply(KvFile.Key name, @Nullable String value) {
+        String before = value == null ? entries.remove(name) : entries.put(name, value);
+        totalLength += length(name, value) - length(name, before);
     }
 
-    private Map<String, String> namespace(String namespace) {
-        return Objects.requireNonNullElse(namespaces.get(namespace), Map.of());
+    private static int length(KvFile.Key name, @Nullable String value) {
+        return value == null ? 0 : name.namespace().length() + name.key().length() + value.length();
     }
 
     private static void checkLength(String field, String text) {

@@ -14,21 +14,30 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** A name server on its port, until it is closed. Thread-safe. */
 final class NameServer implements AutoCloseable {
     private static final int IO_THREADS = 2;
+    private static final int QUEUED_CHANGES_MAX = 64;
 
     private final RouteTable table;
     private final IoThreads threads;
     private final @Nullable RouteExchange exchange;
     private final RemotingServer server;
+    private final ExecutorService configWriter;
 
     private NameServer(
             RouteTable table,
             IoThreads threads,
             @Nullable RouteExchange exchange,
-            RemotingServer server) {
+            RemotingServer server,
+            ExecutorService configWriter) {
+        this.configWriter = configWriter;
         this.table = table;
         this.threads = threads;
         this.exchange = exchange;
@@ -45,16 +54,33 @@ final class NameServer implements AutoCloseable {
      */
     static NameServer start(
             InetSocketAddress address, @Nullable MemberOptions others, ClientZones zones) {
+        return start(address, others, zones, new KvConfig());
+    }
+
+    /** Starts a name server with the given key-value configuration. */
+    static NameServer start(
+            InetSocketAddress address,
+            @Nullable MemberOptions others,
+            ClientZones zones,
+            KvConfig config) {
+        ExecutorService configWriter =
+                new ThreadPoolExecutor(
+                        0,
+                        1,
+                        1,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(QUEUED_CHANGES_MAX),
+                        Thread.ofPlatform().name("nameserver-config").daemon().factory());
         RouteTable table = new RouteTable();
         IoThreads threads = new IoThreads("nameserver", IO_THREADS);
         RouteExchange exchange = null;
         try {
             exchange = others == null ? null : join(others, table, threads);
-            RemotingServer server = open(address, table, zones, threads);
+            RemotingServer server = open(address, table, zones, threads, config, configWriter);
             if (exchange != null) {
                 exchange.whenCutOff(server::sendAway);
             }
-            return new NameServer(table, threads, exchange, server);
+            return new NameServer(table, threads, exchange, server, configWriter);
         } catch (RuntimeException e) {
             if (exchange != null) {
                 exchange.close();
@@ -87,8 +113,12 @@ final class NameServer implements AutoCloseable {
     }
 
     private static RemotingServer open(
-            InetSocketAddress address, RouteTable table, ClientZones zones, IoThreads threads) {
-        KvConfig config = new KvConfig();
+            InetSocketAddress address,
+            RouteTable table,
+            ClientZones zones,
+            IoThreads threads,
+            KvConfig config,
+            Executor configWriter) {
         String settings =
                 "bind.address="
                         + address.getHostString()
@@ -97,7 +127,12 @@ final class NameServer implements AutoCloseable {
                         + "\n";
         NameServerRequests requests =
                 new NameServerRequests(
-                        new RouteAnswers(table, config), config, zones, table.watchers(), settings);
+                        new RouteAnswers(table, config),
+                        config,
+                        configWriter,
+                        zones,
+                        table.watchers(),
+                        settings);
         try {
             return RemotingServer.start(address, threads, requests.router(), new RemotingOptions());
         } catch (IOException e) {
@@ -130,6 +165,7 @@ final class NameServer implements AutoCloseable {
             exchange.close();
         }
         server.close();
+        configWriter.close();
         threads.close();
     }
 }

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,9 @@ public final class NameServerComponent {
         int hazelcast_port() default 5701;
 
         String cluster_secret() default "";
+
+        /** Absolute path of the data directory. */
+        String data_folder();
     }
 
     private final NameServer server;
@@ -80,7 +84,8 @@ public final class NameServerComponent {
                 NameServer.start(
                         address,
                         isAlone ? null : others(settings),
-                        new ClientZones(settings.node_zone(), networks));
+                        new ClientZones(settings.node_zone(), networks),
+                        new KvConfig(Path.of(settings.data_folder(), "nameserver-kv")));
         String advertised = settings.advertised_address();
         String endpoint = (advertised.isEmpty() ? host : advertised) + ":" + server.port();
         Map<String, Object> readiness =

@@ -10,6 +10,7 @@ import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.NameList;
 import io.waystation.wire.body.TextTable;
+import io.waystation.wire.body.TopicRouteData;
 import io.waystation.wire.header.RouteRequestHeader;
 import io.waystation.wire.message.Names;
 import io.waystation.wire.net.RemotingChannel;
@@ -20,14 +21,19 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * What a name server answers; every other request is answered with REQUEST_CODE_NOT_SUPPORTED. Runs
  * on the I/O threads and does not block.
  */
 final class NameServerRequests {
+    private static final int VERSION_4_9_4 = 401;
+
     private final RouteAnswers routes;
     private final KvConfig config;
+    private final Executor configWriter;
     private final ClientZones zones;
     private final RouteWatchers watchers;
     private final String settings;
@@ -38,11 +44,13 @@ final class NameServerRequests {
     NameServerRequests(
             RouteAnswers routes,
             KvConfig config,
+            Executor configWriter,
             ClientZones zones,
             RouteWatchers watchers,
             String settings) {
         this.routes = routes;
         this.config = config;
+        this.configWriter = configWriter;
         this.zones = zones;
         this.watchers = watchers;
         this.settings = settings;
@@ -70,9 +78,9 @@ final class NameServerRequests {
                 .on(RequestCode.WIPE_WRITE_PERM_OF_BROKER, answer(this::wipeWritePermission))
                 .on(RequestCode.ADD_WRITE_PERM_OF_BROKER, answer(this::addWritePermission))
                 .on(RequestCode.DELETE_TOPIC_IN_NAMESRV, answer(this::deleteTopic))
-                .on(RequestCode.PUT_KV_CONFIG, answer(this::putConfig))
+                .on(RequestCode.PUT_KV_CONFIG, onConfigWriter(this::putConfig))
                 .on(RequestCode.GET_KV_CONFIG, answer(this::getConfig))
-                .on(RequestCode.DELETE_KV_CONFIG, answer(this::deleteConfig))
+                .on(RequestCode.DELETE_KV_CONFIG, onConfigWriter(this::deleteConfig))
                 .on(RequestCode.GET_KVLIST_BY_NAMESPACE, answer(this::listConfig))
                 .on(RequestCode.GET_NAMESRV_CONFIG, body(request -> settings.getBytes(UTF_8)))
                 .on(RequestCode.UPDATE_NAMESRV_CONFIG, answer(this::refuseSettings));
@@ -87,17 +95,42 @@ final class NameServerRequests {
         if (request.optionalBoolean(RouteRequestHeader.WATCH, false)) {
             watchers.watch(topic, channel);
         }
-        // Our own client would take the route of a broker group for an existing topic.
-        boolean isOwnClient = request.has(RouteRequestHeader.WATCH);
-        answer(
-                        asked ->
-                                success(asked)
-                                        .withBody(
-                                                isOwnClient
-                                                        ? routes.route(topic, zone)
-                                                        : routes.routeOfTopicOrBrokers(
-                                                                topic, zone)))
+        answer(asked -> success(asked).withBody(routeBody(asked, topic, zone)))
                 .handle(channel, request);
+    }
+
+    private byte[] routeBody(RemotingCommand request, String topic, String zone) {
+        // Our own client would take the route of a broker group for an existing topic.
+        byte[] body =
+                request.has(RouteRequestHeader.WATCH)
+                        ? routes.route(topic, zone)
+                        : routes.routeOfTopicOrBrokers(topic, zone);
+        boolean readsQuotedIds =
+                request.version() >= VERSION_4_9_4
+                        || request.optionalBoolean("acceptStandardJsonOnly", false);
+        return readsQuotedIds ? body : TopicRouteData.decode(body).encodeWithUnquotedIds();
+    }
+
+    /** Changes wait for an fsync, which must not block an I/O thread. */
+    private RequestHandler onConfigWriter(Answer answer) {
+        return (channel, request) -> {
+            try {
+                configWriter.execute(() -> channel.respond(responseOrError(request, answer)));
+            } catch (RejectedExecutionException e) {
+                channel.respond(
+                        request.response(
+                                ResponseCode.SYSTEM_BUSY,
+                                "too many configuration changes are queued"));
+            }
+        };
+    }
+
+    private static RemotingCommand responseOrError(RemotingCommand request, Answer answer) {
+        try {
+            return answer.to(request);
+        } catch (WireException e) {
+            return request.response(e.responseCode(), String.valueOf(e.getMessage()));
+        }
     }
 
     private static String topic(RemotingCommand request) {

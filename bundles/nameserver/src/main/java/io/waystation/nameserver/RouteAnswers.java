@@ -25,10 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/**
- * The bodies of the answers about routes, as standard JSON with quoted keys: the form that clients
- * from 4.9.4 on ask for and those before understand. Thread-safe; does not block.
- */
+/** Builds the response bodies about routes as standard JSON. Thread-safe; does not block. */
 final class RouteAnswers {
     private static final int READ_WRITE = QueueData.PERM_READ | QueueData.PERM_WRITE;
 

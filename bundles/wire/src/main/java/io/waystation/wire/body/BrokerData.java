@@ -48,8 +48,16 @@ public final class BrokerData {
     }
 
     void write(JsonWriter out) {
+        write(out, true);
+    }
+
+    void write(JsonWriter out, boolean quotesIds) {
         out.field("cluster", cluster).field("brokerName", brokerName);
-        out.object(ADDRESSES, in -> write(addresses, in));
+        out.object(
+                ADDRESSES,
+                quotesIds
+                        ? in -> write(addresses, in)
+                        : in -> addresses.forEach(in::numberedField));
         out.field("enableActingMaster", false).field("zoneName", zoneName);
     }
 

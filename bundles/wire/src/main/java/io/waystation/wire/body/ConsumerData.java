@@ -7,6 +7,18 @@ import java.util.List;
 /** A consumer group as one of its members announces it. */
 public final class ConsumerData {
 
+    // In the order of RocketMQ's enum constants.
+    private static final String[] TYPES = {"CONSUME_ACTIVELY", "CONSUME_PASSIVELY", "CONSUME_POP"};
+    private static final String[] MODELS = {"BROADCASTING", "CLUSTERING"};
+    private static final String[] STARTS = {
+        "CONSUME_FROM_LAST_OFFSET",
+        "CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST",
+        "CONSUME_FROM_MIN_OFFSET",
+        "CONSUME_FROM_MAX_OFFSET",
+        "CONSUME_FROM_FIRST_OFFSET",
+        "CONSUME_FROM_TIMESTAMP"
+    };
+
     private final String groupName;
     private final String consumeType;
     private final String messageModel;
@@ -29,10 +41,20 @@ public final class ConsumerData {
     static ConsumerData decode(JsonObject in) {
         return new ConsumerData(
                 in.requiredText("groupName"),
-                in.text("consumeType", "CONSUME_PASSIVELY"),
-                in.text("messageModel", "CLUSTERING"),
-                in.text("consumeFromWhere", "CONSUME_FROM_LAST_OFFSET"),
+                constant(in.text("consumeType", "CONSUME_PASSIVELY"), TYPES),
+                constant(in.text("messageModel", "CLUSTERING"), MODELS),
+                constant(in.text("consumeFromWhere", "CONSUME_FROM_LAST_OFFSET"), STARTS),
                 in.objects("subscriptionDataSet", SubscriptionData::decode));
+    }
+
+    /** The C++ client sends ordinals, and the Go client names in mixed case. */
+    private static String constant(String sent, String[] names) {
+        for (int i = 0; i < names.length; i++) {
+            if (names[i].equalsIgnoreCase(sent) || Integer.toString(i).equals(sent)) {
+                return names[i];
+            }
+        }
+        return sent;
     }
 
     void write(JsonWriter out) {

@@ -135,6 +135,13 @@ final class JsonWriter {
                                 }));
     }
 
+    /** Writes a field whose name is a number without quotes, which is not standard JSON. */
+    void numberedField(long name, String value) {
+        separate();
+        out.append(name).append(':');
+        quoted(value);
+    }
+
     /** A bare number as the value of a map entry. */
     void number(long value) {
         out.append(value);

@@ -29,6 +29,17 @@ public final class ResetOffsetBody {
                 out -> out.queueMap(FIELD, offsets, (value, in) -> in.number(value)));
     }
 
+    /** Returns the form that the C++ client reads: standard JSON with a list of queues. */
+    public byte[] encodeAsList() {
+        return JsonWriter.object(
+                out -> out.objects(FIELD, offsets.entrySet(), ResetOffsetBody::write));
+    }
+
+    private static void write(Map.Entry<MessageQueue, Long> entry, JsonWriter out) {
+        entry.getKey().write(out);
+        out.field("offset", entry.getValue().longValue());
+    }
+
     public Map<MessageQueue, Long> offsets() {
         return offsets;
     }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** What a consumer wants of a topic. */
 public final class SubscriptionData {
@@ -66,12 +67,18 @@ public final class SubscriptionData {
     }
 
     static SubscriptionData decode(JsonObject in) {
+        List<String> tags = in.texts("tagsSet");
+        // The hashes that the C++ and Go clients send can differ from Java's.
+        List<Integer> hashes =
+                tags.isEmpty()
+                        ? in.ints("codeSet")
+                        : tags.stream().map(String::hashCode).collect(Collectors.toList());
         return new SubscriptionData(
                 in.requiredText("topic"),
                 in.text("subString", ALL),
                 in.text("expressionType", TAG),
-                in.texts("tagsSet"),
-                in.ints("codeSet"),
+                tags,
+                hashes,
                 in.longValue("subVersion", 0));
     }
 

@@ -33,9 +33,21 @@ public final class TopicRouteData {
     }
 
     public byte[] encode() {
+        return encode(true);
+    }
+
+    /** Returns the body with unquoted broker ids, which clients before 4.9.4 expect. */
+    public byte[] encodeWithUnquotedIds() {
+        return encode(false);
+    }
+
+    private byte[] encode(boolean quotesIds) {
         return JsonWriter.object(
                 out ->
-                        out.objects("brokerDatas", brokers, BrokerData::write)
+                        out.objects(
+                                        "brokerDatas",
+                                        brokers,
+                                        (broker, in) -> broker.write(in, quotesIds))
                                 .object("filterServerTable", none -> {})
                                 .field("orderTopicConf", orderTopicConf)
                                 .objects("queueDatas", queues, QueueData::write));

@@ -19,6 +19,9 @@ final class FrameCutter {
     private static final int LENGTH_BYTES = 4;
     private static final int FIRST_BYTES = 16 * 1024;
 
+    /** "PRI ", the start of the HTTP/2 connection preface, read as a frame length. */
+    private static final int HTTP2_PREFACE = 0x50524920;
+
     private final int frameBytesMax;
     private final Consumer<RemotingCommand> sink;
     private int lengthBytesSeen;
@@ -55,6 +58,11 @@ final class FrameCutter {
             }
             length = length << 8 | in.readUnsignedByte();
             lengthBytesSeen++;
+        }
+        if (length == HTTP2_PREFACE) {
+            throw new FrameException(
+                    "the client uses gRPC (HTTP/2), but this port serves the remoting protocol;"
+                            + " connect gRPC clients through rocketmq-proxy");
         }
         if (length < LENGTH_BYTES || length > frameBytesMax) {
             throw new FrameException("frame length " + length + ", the limit is " + frameBytesMax);

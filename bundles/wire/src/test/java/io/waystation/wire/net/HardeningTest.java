@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -75,6 +76,17 @@ class HardeningTest {
             assertEquals(2, good.receive().opaque());
             assertEquals(1, log.lines().size(), log.lines().toString());
             assertTrue(log.lines().get(0).startsWith("connection from /127.0.0.1"));
+        }
+    }
+
+    @Test
+    void logsThatAClientUsesGrpc() throws IOException {
+        try (LogLines log = new LogLines();
+                Ends ends = ends(new RemotingOptions());
+                RawClient client = new RawClient(ends.server.address())) {
+            client.send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertTrue(client.isClosedByServer());
+            assertTrue(log.lines().toString().contains("gRPC"), log.lines().toString());
         }
     }
 
