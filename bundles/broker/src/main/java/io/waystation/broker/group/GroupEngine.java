@@ -106,8 +106,11 @@ public final class GroupEngine {
                         this::isDiskFull);
         applier = new Applier(store, state, site.state());
         arrivals = new Arrivals(this::arrived);
-        offsets = new OffsetWriter(overlay, pipeline, openOffsets, executor, this::post);
-        topics = new TopicWriter(setup.topics(), overlay, pipeline, offsets, events::mayMake);
+        StateLimits limits = new StateLimits(state, participation.alarms().ofMaster());
+        offsets = new OffsetWriter(overlay, pipeline, openOffsets, limits, executor, this::post);
+        topics =
+                new TopicWriter(
+                        setup.topics(), overlay, pipeline, offsets, limits, events::mayMake);
         sends =
                 new SendWriter(
                         overlay,

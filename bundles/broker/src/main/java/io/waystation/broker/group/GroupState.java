@@ -49,6 +49,8 @@ final class GroupState {
     private long trimPosition = -1;
     private @Nullable StrategyEnd strategyEnd;
 
+    private int offsetCount;
+
     GroupState(PendingState pending) {
         this.pending = pending;
     }
@@ -75,6 +77,7 @@ final class GroupState {
                 (key, value) -> {
                     QueueKey queue = StateKeys.queueKey(key);
                     offsetsOf(queue.group()).put(queue.queue(), StateKeys.number(value, 0));
+                    offsetCount++;
                 });
         StateKeys.scan(
                 table,
@@ -154,6 +157,10 @@ final class GroupState {
 
     Map<QueueKey, String> locks() {
         return Collections.unmodifiableMap(locks);
+    }
+
+    int offsetCount() {
+        return offsetCount;
     }
 
     PopState pops() {
@@ -305,11 +312,17 @@ final class GroupState {
             // Earlier releases logged such offsets, which no store can hold, unacknowledged.
             return;
         }
+        Map<Long, Long> ofGroup = offsetsOf(key.group());
+        int sizeBefore = ofGroup.size();
         if (offset < 0) {
-            offsetsOf(key.group()).remove(key.queue());
+            ofGroup.remove(key.queue());
             changes.delete(stateKey);
-        } else if (!Objects.equals(offsetsOf(key.group()).put(key.queue(), offset), offset)) {
+        } else if (!Objects.equals(ofGroup.put(key.queue(), offset), offset)) {
             changes.put(stateKey, StateKeys.number(offset));
+        }
+        offsetCount += ofGroup.size() - sizeBefore;
+        if (ofGroup.isEmpty()) {
+            offsets.remove(key.group());
         }
     }
 

@@ -3,6 +3,8 @@ package io.waystation.broker.group;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchRecord;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +24,7 @@ final class OffsetWriter {
     private final Overlay overlay;
     private final BatchPipeline pipeline;
     private final OpenOffsets open;
+    private final StateLimits limits;
     private final SerialExecutor executor;
     private final Posts posts;
 
@@ -35,17 +38,26 @@ final class OffsetWriter {
             Overlay overlay,
             BatchPipeline pipeline,
             OpenOffsets open,
+            StateLimits limits,
             SerialExecutor executor,
             Posts posts) {
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.open = open;
+        this.limits = limits;
         this.executor = executor;
         this.posts = posts;
     }
 
     void update(String group, long[] queues, long[] offsets, Completion completion) {
         takeNoted();
+        for (long queue : queues) {
+            Refusal refusal = checkLimit(new QueueKey(group, queue));
+            if (refusal != null) {
+                completion.refused(refusal);
+                return;
+            }
+        }
         boolean isChanged = false;
         for (int i = 0; i < queues.length; i++) {
             isChanged |= take(group, queues[i], offsets[i]);
@@ -78,7 +90,7 @@ final class OffsetWriter {
     private void takeNoted() {
         noted.forEach(
                 (key, offset) -> {
-                    if (noted.remove(key, offset)) {
+                    if (noted.remove(key, offset) && checkLimit(key) == null) {
                         take(key.group(), key.queue(), offset);
                     }
                 });
@@ -110,6 +122,10 @@ final class OffsetWriter {
         for (long queue : queues) {
             take(group, queue, NONE);
         }
+    }
+
+    private @Nullable Refusal checkLimit(QueueKey key) {
+        return overlay.offset(key) == null ? limits.checkNewOffset() : null;
     }
 
     /** Returns whether that is a change. */

@@ -32,6 +32,12 @@ public final class RetentionControl {
         posts.post(() -> writer.resume(completion), completion::refused);
     }
 
+    /** Returns whether the clock has jumped and is unconfirmed. Call on the master's executor. */
+    public boolean isClockSuspect() {
+        writer.clockGuard().poll();
+        return writer.clockGuard().isPaused();
+    }
+
     /** Returns how many unread messages the group has deleted; current only on the master. */
     public long unreadDeleted() {
         return writer.unreadDeleted();

@@ -325,21 +325,25 @@ final class RetentionWriter {
     }
 
     private boolean hasMessages() {
-        byte[] halves = StateKeys.prefix(StateKeys.HALF);
-        boolean[] hasHalf = {false};
-        store.state()
-                .scan(
-                        halves,
-                        halves,
-                        (key, value) -> {
-                            hasHalf[0] = true;
-                            return false;
-                        });
         try {
-            return hasHalf[0] || unread.hasMessages();
+            return hasState(StateKeys.HALF) || hasState(JmsLog.KEY_PREFIX) || unread.hasMessages();
         } catch (WaystationException damaged) {
             return true;
         }
+    }
+
+    private boolean hasState(byte letter) {
+        byte[] prefix = StateKeys.prefix(letter);
+        boolean[] isFound = {false};
+        store.state()
+                .scan(
+                        prefix,
+                        prefix,
+                        (key, value) -> {
+                            isFound[0] = true;
+                            return false;
+                        });
+        return isFound[0];
     }
 
     private long nowNs() {

@@ -104,6 +104,9 @@ final class SendWriter {
             topic = created == null ? null : new OpenTopic(created);
         }
         Refusal refusal = problemOf(command, topic);
+        if (refusal == null && created != null) {
+            refusal = topics.checkNewTopic(created.name());
+        }
         if (topic == null || refusal != null) {
             command.refused(refusal == null ? unknown(command) : refusal);
             return;

@@ -17,6 +17,7 @@ final class TopicWriter {
     private final Overlay overlay;
     private final BatchPipeline pipeline;
     private final OffsetWriter offsets;
+    private final StateLimits limits;
     private final Predicate<String> mayMake;
 
     /**
@@ -27,11 +28,13 @@ final class TopicWriter {
             Overlay overlay,
             BatchPipeline pipeline,
             OffsetWriter offsets,
+            StateLimits limits,
             Predicate<String> mayMake) {
         this.rules = rules;
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.offsets = offsets;
+        this.limits = limits;
         this.mayMake = mayMake;
     }
 
@@ -85,6 +88,11 @@ final class TopicWriter {
         int permissions = READ_WRITE | TopicSettings.AUTOMATIC;
         return new TopicSettings(
                 name, overlay.newTopicNumber(), queues, queues, permissions, 0, false);
+    }
+
+    /** Returns why there is no room for another topic, or null. */
+    @Nullable Refusal checkNewTopic(String name) {
+        return limits.checkNewTopic(name);
     }
 
     /** What a topic is like that the group makes for itself. */
@@ -171,7 +179,7 @@ final class TopicWriter {
         overlay.putGroup(group.name(), isGone ? null : group, position);
     }
 
-    private static @Nullable Refusal problemOf(TopicSettings topic) {
+    private @Nullable Refusal problemOf(TopicSettings topic) {
         if (!Names.isLegalTopic(topic.name())) {
             return new Refusal(
                     Reason.TOPIC_ILLEGAL,
@@ -183,10 +191,10 @@ final class TopicWriter {
             return new Refusal(
                     Reason.INVALID, "a topic has 1 to " + TopicSettings.QUEUES_MAX + " queues");
         }
-        return null;
+        return overlay.topic(topic.name()) == null ? checkNewTopic(topic.name()) : null;
     }
 
-    private static @Nullable Refusal problemOf(ConsumerGroupSettings group) {
+    private @Nullable Refusal problemOf(ConsumerGroupSettings group) {
         if (!Names.isLegalGroup(group.name())) {
             return new Refusal(Reason.INVALID, Names.illegalGroup(group.name()));
         }
@@ -195,7 +203,7 @@ final class TopicWriter {
                     Reason.INVALID,
                     "a retry topic has 1 to " + TopicSettings.QUEUES_MAX + " queues");
         }
-        return null;
+        return overlay.group(group.name()) == null ? limits.checkNewGroup() : null;
     }
 
     private static boolean isOutOfRange(int queues) {

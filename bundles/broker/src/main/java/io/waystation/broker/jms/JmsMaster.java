@@ -69,7 +69,12 @@ final class JmsMaster {
                         position -> engine.alarms().ofMaster().raise(damaged(position)));
         GroupSetup setup = engine.setup();
         QueueStore store =
-                QueueStore.load(rows, payloads, clock, setup.topics().isMadeOnFirstSend());
+                QueueStore.load(
+                        rows,
+                        payloads,
+                        clock,
+                        engine.retentionControl()::isClockSuspect,
+                        setup.topics().isMadeOnFirstSend());
         String cluster =
                 environment.features().clusterId().map(Object::toString).orElse(setup.cluster());
         clients = new ClientRequests(store, cluster + "/" + setup.group(), wakeUp);

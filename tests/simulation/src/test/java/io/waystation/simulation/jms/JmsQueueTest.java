@@ -121,6 +121,17 @@ final class JmsQueueTest {
     }
 
     @Test
+    void keepsMessagesThatExpireByAClockJump() {
+        long hourMs = 3_600_000;
+        client.send(message(QUEUE, "valid").with(EXPIRATION, node.clock.wallMs() + hourMs));
+        node.clock.jump(8 * hourMs);
+        node.pass(2_000);
+        node.clock.jump(-8 * hourMs);
+        assertEquals(1, bulk(JmsCommand.RETRY, fields(DESTINATION, DLQ)));
+        assertEquals(List.of("valid"), client.consume(client.open(QUEUE)));
+    }
+
+    @Test
     void deadLettersAfterTenDeliveriesAndRetriesOnRequest() {
         client.send(message(QUEUE, "poison"));
         long consumer = client.open(QUEUE);

@@ -4,6 +4,8 @@ import io.waystation.broker.jms.store.Payloads;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.spi.env.NodeClock;
 
+import java.util.function.BooleanSupplier;
+
 /** The parts that together hold the messages of one mastership. */
 public record QueueStore(
         Rows rows,
@@ -14,7 +16,11 @@ public record QueueStore(
         NodeClock clock) {
     /** Loads destinations and subscriptions. */
     public static QueueStore load(
-            Rows rows, Payloads payloads, NodeClock clock, boolean createsOnFirstUse) {
+            Rows rows,
+            Payloads payloads,
+            NodeClock clock,
+            BooleanSupplier isClockSuspect,
+            boolean createsOnFirstUse) {
         Catalog catalog = new Catalog(rows, createsOnFirstUse);
         Cursors cursors = new Cursors(rows, payloads);
         return new QueueStore(
@@ -22,7 +28,7 @@ public record QueueStore(
                 payloads,
                 catalog,
                 cursors,
-                new Queues(rows, payloads, catalog, cursors, clock),
+                new Queues(rows, payloads, catalog, cursors, clock, isClockSuspect),
                 clock);
     }
 }

@@ -8,6 +8,7 @@ import io.waystation.spi.env.NodeClock;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Moves messages through a subscription. A message is <em>scheduled</em>, <em>available</em> or
@@ -20,17 +21,25 @@ public final class Queues {
     private final Catalog catalog;
     private final Cursors cursors;
     private final NodeClock clock;
+    private final BooleanSupplier isClockSuspect;
     private final LinkedHashSet<Subscription> ready = new LinkedHashSet<>();
 
     /** Subscriptions that may have scheduled or expiring messages. */
     final Set<Subscription> timed = new LinkedHashSet<>();
 
-    public Queues(Rows rows, Payloads payloads, Catalog catalog, Cursors cursors, NodeClock clock) {
+    public Queues(
+            Rows rows,
+            Payloads payloads,
+            Catalog catalog,
+            Cursors cursors,
+            NodeClock clock,
+            BooleanSupplier isClockSuspect) {
         this.rows = rows;
         this.payloads = payloads;
         this.catalog = catalog;
         this.cursors = cursors;
         this.clock = clock;
+        this.isClockSuspect = isClockSuspect;
     }
 
     /** Adds a message behind all others of its priority, now or at a due time. */
@@ -76,11 +85,17 @@ public final class Queues {
         payloads.release(message.payload());
     }
 
-    /** Removes an available message that has expired. */
+    /**
+     * Removes an available message that has expired, or dead-letters it if the clock may be wrong.
+     */
     public void expire(Subscription subscription, QueuedMessage message) {
         take(subscription, message);
         subscription.counters.expired++;
-        remove(subscription, message);
+        if (isClockSuspect.getAsBoolean()) {
+            deadLetter(subscription, message);
+        } else {
+            remove(subscription, message);
+        }
     }
 
     /**
