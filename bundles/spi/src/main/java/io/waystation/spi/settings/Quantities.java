@@ -1,0 +1,90 @@
+package io.waystation.spi.settings;
+
+import org.jspecify.annotations.Nullable;
+
+import java.math.BigDecimal;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Converts sizes and durations such as {@code 10GB} and {@code 72h} to a setting's unit. Stateless.
+ */
+final class Quantities {
+    /** Three decimals are not accepted: 1.000 means a thousand in many countries. */
+    private static final Pattern QUANTITY =
+            Pattern.compile("([0-9]{1,19}(?:\\.[0-9]{1,2})?)\\h*([a-z%]+)");
+
+    private enum Dimension {
+        SIZE,
+        TIME,
+        RATIO
+    }
+
+    private enum Unit {
+        BYTES(Dimension.SIZE, 1, "b|bytes?"),
+        KIB(Dimension.SIZE, 1L << 10, "k|ki|kb|kib"),
+        MIB(Dimension.SIZE, 1L << 20, "m|mi|mb|mib"),
+        GIB(Dimension.SIZE, 1L << 30, "g|gi|gb|gib"),
+        TIB(Dimension.SIZE, 1L << 40, "t|ti|tb|tib"),
+        MS(Dimension.TIME, 1, "ms"),
+        SECONDS(Dimension.TIME, 1_000, "s|sec|seconds?"),
+        MINUTES(Dimension.TIME, 60_000, "m|min|minutes?"),
+        HOURS(Dimension.TIME, 3_600_000, "h|hours?"),
+        DAYS(Dimension.TIME, 86_400_000, "d|days?"),
+        PERCENT(Dimension.RATIO, 1, "%");
+
+        private final Dimension dimension;
+        private final BigDecimal factor;
+        private final String spellings;
+
+        Unit(Dimension dimension, long factor, String spellings) {
+            this.dimension = dimension;
+            this.factor = BigDecimal.valueOf(factor);
+            this.spellings = spellings;
+        }
+    }
+
+    private Quantities() {}
+
+    /**
+     * Returns the quantity as a whole number of the unit that the key names, as {@code intervalMs}
+     * and {@code bytesMax} do. Sizes are powers of 1024.
+     *
+     * @return empty if the units do not match, or the result would have to be rounded
+     */
+    static Optional<String> inUnitOf(String key, String text) {
+        Matcher quantity = QUANTITY.matcher(text.toLowerCase(Locale.ROOT));
+        Unit target = unitOf(key);
+        if (target == null || !quantity.matches()) {
+            return Optional.empty();
+        }
+        BigDecimal number = new BigDecimal(quantity.group(1));
+        return Stream.of(Unit.values())
+                .filter(
+                        unit ->
+                                unit.dimension == target.dimension
+                                        && quantity.group(2).matches(unit.spellings))
+                .map(unit -> number.multiply(unit.factor))
+                .filter(amount -> amount.remainder(target.factor).signum() == 0)
+                .map(
+                        amount ->
+                                amount.divideToIntegralValue(target.factor)
+                                        .toBigInteger()
+                                        .toString())
+                .findFirst();
+    }
+
+    private static @Nullable Unit unitOf(String key) {
+        for (String word : key.split("[._]|(?<=[a-z0-9])(?=[A-Z])", -1)) {
+            for (Unit unit : Unit.values()) {
+                if (unit.name().equalsIgnoreCase(word)) {
+                    return unit;
+                }
+            }
+        }
+        return null;
+    }
+}

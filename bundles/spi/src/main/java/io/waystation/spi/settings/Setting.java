@@ -1,0 +1,100 @@
+package io.waystation.spi.settings;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The declaration of a setting. Validation, error messages, the shipped settings file and the
+ * reference are derived from it. Immutable.
+ *
+ * @param key the name by which users set it
+ * @param defaultText the value that applies if it is not set; outside {@link Scope#NODE}, empty
+ *     means that there is no default
+ * @param description complete sentences that state the effect and any special values
+ */
+public record Setting(
+        Scope scope, String key, ValueType type, String defaultText, String description) {
+
+    /**
+     * @throws IllegalArgumentException if the default is not a valid value
+     */
+    public Setting {
+        if (scope == Scope.NODE || !defaultText.isEmpty()) {
+            type.parse(defaultText);
+        }
+    }
+
+    /** Declares a node setting; the default is a string, a number or a boolean. */
+    public static Setting node(
+            String key, ValueType type, Object defaultValue, String description) {
+        return new Setting(Scope.NODE, key, type, defaultValue.toString(), description);
+    }
+
+    /** Declares an option of each broker group. */
+    public static Setting group(String key, ValueType type, String description) {
+        return new Setting(Scope.GROUP, key, type, "", description);
+    }
+
+    /** Declares the broker-group option that overrides this node setting. */
+    public Setting perGroup(String option) {
+        return perGroup(option, type);
+    }
+
+    /** Declares an overriding broker-group option that accepts fewer values than this setting. */
+    public Setting perGroup(String option, ValueType narrower) {
+        return group(option, narrower, description + " Overrides " + key + ".");
+    }
+
+    /**
+     * Converts a user's text to a value. A text that is valid as written keeps that meaning, so
+     * secrets and paths can contain quotes and {@code #}.
+     *
+     * @throws IllegalArgumentException with a message for the user, which never contains a secret
+     */
+    public Object parse(String text) {
+        return tryParse(text)
+                .or(() -> tryParse(SettingText.normalize(this, text)))
+                .orElseThrow(() -> new IllegalArgumentException(invalid(text)));
+    }
+
+    /**
+     * Returns this setting's value in a component's configuration, or the default.
+     *
+     * @throws IllegalArgumentException as {@link #parse}
+     */
+    public Object valueIn(Map<String, ?> configuration) {
+        Object value = configuration.get(key);
+        return parse(value == null ? defaultText : SettingText.format(value));
+    }
+
+    /**
+     * Returns the form in which a value is stored: {@code 72} for {@code 3d}. Invalid text is
+     * returned unchanged.
+     */
+    public String normalize(String text) {
+        try {
+            return SettingText.format(parse(text));
+        } catch (IllegalArgumentException invalid) {
+            return text;
+        }
+    }
+
+    /** Returns whether a text is valid and already in the form of {@link #normalize}. */
+    public boolean isNormalized(String text) {
+        return tryParse(text).map(SettingText::format).filter(text::equals).isPresent();
+    }
+
+    private Optional<Object> tryParse(String text) {
+        try {
+            return Optional.of(type.parse(text));
+        } catch (IllegalArgumentException invalid) {
+            return Optional.empty();
+        }
+    }
+
+    private String invalid(String text) {
+        // A value that mentions a secret may be two lines that were joined by accident.
+        boolean hide = type.isSecret() || text.contains("secret");
+        return key + " must be " + type.range() + (hide ? "" : ", not '" + text + "'");
+    }
+}

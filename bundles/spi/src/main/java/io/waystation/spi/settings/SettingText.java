@@ -1,0 +1,71 @@
+package io.waystation.spi.settings;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** Reads values as people write them: quoted, in capitals, with a unit or a comment. Stateless. */
+public final class SettingText {
+
+    private static final Pattern COMMENT = Pattern.compile("(^|\\h)#.*");
+    private static final Pattern QUOTED = Pattern.compile("\"(.*)\"|'(.*)'|“(.*)”");
+
+    private SettingText() {}
+
+    /** Formats a value that {@link ValueType#parse} returned. */
+    public static String format(Object value) {
+        return value instanceof String[] list ? String.join(",", list) : value.toString();
+    }
+
+    /** Splits a list at commas and semicolons, omitting empty entries. */
+    public static String[] split(String text) {
+        return Arrays.stream(text.split("[,;]", -1))
+                .map(String::strip)
+                .filter(part -> !part.isEmpty())
+                .toArray(String[]::new);
+    }
+
+    static String[] parseList(String text, Consumer<String> checkEntry) {
+        String[] parts = split(text);
+        Arrays.stream(parts).forEach(checkEntry);
+        return parts;
+    }
+
+    /** Returns the text after {@code name@}; throws if the name is missing or invalid. */
+    static String afterName(String part) {
+        int at = part.indexOf('@');
+        new ValueType.Name().parse(part.substring(0, Math.max(at, 0)));
+        return part.substring(at + 1);
+    }
+
+    /** Removes a trailing comment and enclosing quotes. */
+    public static String bare(String text) {
+        String value = withoutComment(text);
+        return QUOTED.matcher(value).matches() ? value.substring(1, value.length() - 1) : value;
+    }
+
+    private static String withoutComment(String text) {
+        return COMMENT.matcher(text).replaceFirst("").strip();
+    }
+
+    static String normalize(Setting setting, String text) {
+        String bare = bare(text).replace('，', ',');
+        String lowerCase = bare.toLowerCase(Locale.ROOT);
+        return switch (setting.type()) {
+            // An invalid secret that begins with '#' must not turn into "no secret".
+            case ValueType.Secret _ -> text.startsWith("#") ? text : withoutComment(text);
+            case ValueType.Flag _ ->
+                    switch (lowerCase) {
+                        case "yes", "on", "1" -> "true";
+                        case "no", "off", "0" -> "false";
+                        default -> lowerCase;
+                    };
+            case ValueType.Choice choice ->
+                    choice.words().stream().filter(bare::equalsIgnoreCase).findFirst().orElse(bare);
+            case ValueType.Words _, ValueType.Times _ -> lowerCase;
+            case ValueType.Whole _ -> Quantities.inUnitOf(setting.key(), bare).orElse(bare);
+            default -> bare;
+        };
+    }
+}

@@ -1,0 +1,343 @@
+package io.waystation.spi.settings;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The type and the valid values of a setting. Implementations are immutable. */
+@ConsumerType
+public interface ValueType {
+
+    /**
+     * Converts the exact form of a value. {@link Setting#parse} also accepts quotes and units.
+     *
+     * @return a {@code String}, {@code String[]}, {@code Boolean}, {@code Integer} or {@code Long}
+     * @throws IllegalArgumentException if the text is not a valid value
+     */
+    Object parse(String text);
+
+    /** Describes the valid values, as a phrase that follows "must be". */
+    String range();
+
+    /** Returns whether error messages must omit the value. */
+    default boolean isSecret() {
+        return false;
+    }
+
+    /** A TCP port; 0 chooses a free one. */
+    record Port() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return (int) (long) (Long) new Whole(0, 65_535).parse(text);
+        }
+
+        @Override
+        public String range() {
+            return "a port, 0 to 65535 (0 = choose a free one)";
+        }
+    }
+
+    /**
+     * An integer from {@code min} to {@code max}; the value is a {@code Long}. If the key names a
+     * unit, as {@code intervalMs} and {@code bytesMax} do, users can write {@code 5s} or {@code
+     * 10GB}.
+     */
+    record Whole(long min, long max) implements ValueType {
+        @Override
+        public Object parse(String text) {
+            long value = Long.parseLong(text);
+            if (value < min || value > max) {
+                throw new IllegalArgumentException(text);
+            }
+            return value;
+        }
+
+        @Override
+        public String range() {
+            return max == Long.MAX_VALUE
+                    ? "an integer of at least " + min
+                    : "an integer from " + min + " to " + max;
+        }
+    }
+
+    /** {@code true} or {@code false}. */
+    record Flag() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return switch (text) {
+                case "true" -> true;
+                case "false" -> false;
+                default -> throw new IllegalArgumentException(text);
+            };
+        }
+
+        @Override
+        public String range() {
+            return "true or false";
+        }
+    }
+
+    /** One of a few words. */
+    record Choice(List<String> words) implements ValueType {
+        @Override
+        public Object parse(String text) {
+            if (!words.contains(text)) {
+                throw new IllegalArgumentException(text);
+            }
+            return text;
+        }
+
+        @Override
+        public String range() {
+            return "one of " + String.join(", ", words);
+        }
+    }
+
+    /** Some of a few words, each at most once, at least one; the value is a {@code String[]}. */
+    record Words(List<String> words) implements ValueType {
+        @Override
+        public Object parse(String text) {
+            String[] parts = SettingText.split(text);
+            List<String> seen = new ArrayList<>();
+            for (String part : parts) {
+                if (!words.contains(part) || seen.contains(part)) {
+                    throw new IllegalArgumentException(text);
+                }
+                seen.add(part);
+            }
+            if (seen.isEmpty()) {
+                throw new IllegalArgumentException(text);
+            }
+            return parts;
+        }
+
+        @Override
+        public String range() {
+            return "one or more of " + String.join(", ", words) + ", separated by commas";
+        }
+    }
+
+    /** One or more durations; the value is the text. */
+    record Times() implements ValueType {
+        private static final int COUNT_MAX = 64;
+        private static final Pattern TIMES =
+                Pattern.compile("[0-9]{1,6}[smhd]( +[0-9]{1,6}[smhd]){0," + (COUNT_MAX - 1) + "}");
+
+        @Override
+        public Object parse(String text) {
+            if (!TIMES.matcher(text).matches()) {
+                throw new IllegalArgumentException(text);
+            }
+            return text;
+        }
+
+        @Override
+        public String range() {
+            return "1 to "
+                    + COUNT_MAX
+                    + " durations separated by spaces, each a number and s, m, h or d: 10s 5m 1h";
+        }
+    }
+
+    /** A name that RocketMQ clients and file systems accept without quoting. */
+    record Name() implements ValueType {
+        private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+
+        @Override
+        public Object parse(String text) {
+            if (!NAME.matcher(text).matches()) {
+                throw new IllegalArgumentException(text);
+            }
+            return text;
+        }
+
+        @Override
+        public String range() {
+            return "1 to 63 letters, digits, '.', '-' and '_', beginning with a letter or digit";
+        }
+    }
+
+    /** A {@link Name}, or empty. */
+    record OptionalName() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return text.isEmpty() ? text : new Name().parse(text);
+        }
+
+        @Override
+        public String range() {
+            return new Name().range() + ", or empty";
+        }
+    }
+
+    /** A host name or IP address, not resolved; {@code optional} allows none. */
+    record Host(boolean optional) implements ValueType {
+        private static final Pattern HOST =
+                Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,252}[A-Za-z0-9])?");
+        private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]{2,45}(%[A-Za-z0-9]+)?");
+
+        @Override
+        public Object parse(String text) {
+            if (!(optional && text.isEmpty()) && !isHost(text)) {
+                throw new IllegalArgumentException(text);
+            }
+            return text;
+        }
+
+        static boolean isHost(String text) {
+            return HOST.matcher(text).matches()
+                    || (text.contains(":") && IPV6.matcher(text).matches());
+        }
+
+        @Override
+        public String range() {
+            return "a host name or IP address" + (optional ? ", or empty" : "");
+        }
+    }
+
+    /**
+     * {@code host:port} entries separated by commas or, as RocketMQ writes them, semicolons; the
+     * value is a {@code String[]}.
+     */
+    record Endpoints() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return SettingText.parseList(text, Endpoints::check);
+        }
+
+        static void check(String endpoint) {
+            int colon = endpoint.lastIndexOf(':');
+            if (colon < 1 || !Host.isHost(endpoint.substring(0, colon).replaceAll("^\\[|]$", ""))) {
+                throw new IllegalArgumentException(endpoint);
+            }
+            new Whole(1, 65_535).parse(endpoint.substring(colon + 1));
+        }
+
+        @Override
+        public String range() {
+            return "host:port entries separated by commas, or empty";
+        }
+    }
+
+    /** {@code name@host:port} entries separated by commas; the value is a {@code String[]}. */
+    record Nodes() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return SettingText.parseList(
+                    text, part -> Endpoints.check(SettingText.afterName(part)));
+        }
+
+        @Override
+        public String range() {
+            return "name@host:port entries separated by commas, or empty";
+        }
+    }
+
+    /** {@code zone@address/bits} entries separated by commas; the value is a {@code String[]}. */
+    record Networks() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return SettingText.parseList(text, part -> check(SettingText.afterName(part)));
+        }
+
+        private static void check(String network) {
+            int slash = network.indexOf('/');
+            int bits =
+                    InetAddress.ofLiteral(network.substring(0, Math.max(slash, 0)))
+                                    .getAddress()
+                                    .length
+                            * Byte.SIZE;
+            new Whole(0, bits).parse(network.substring(slash + 1));
+        }
+
+        @Override
+        public String range() {
+            return "zone@address/bits entries separated by commas, or empty";
+        }
+    }
+
+    /** Names separated by commas; the value is a {@code String[]}. */
+    record Names() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return SettingText.parseList(text, new Name()::parse);
+        }
+
+        @Override
+        public String range() {
+            return "names separated by commas, or empty";
+        }
+    }
+
+    /** {@code group@node+node} entries separated by commas; the value is a {@code String[]}. */
+    record Groups() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return SettingText.parseList(
+                    text,
+                    part -> {
+                        for (String node : SettingText.afterName(part).split("\\+", -1)) {
+                            new Name().parse(node);
+                        }
+                    });
+        }
+
+        @Override
+        public String range() {
+            return "group@node+node entries separated by commas, or empty";
+        }
+    }
+
+    /** Path of a file, which need not exist yet; the value is the text. */
+    record FilePath() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return Path.of(text).toString();
+        }
+
+        @Override
+        public String range() {
+            return "a path, or empty";
+        }
+    }
+
+    /** A shared secret; never shown in a message. */
+    record Secret() implements ValueType {
+        private static final Pattern SECRET = Pattern.compile("[\\x21-\\x7e]{16,200}");
+
+        @Override
+        public Object parse(String text) {
+            if (!text.isEmpty() && !SECRET.matcher(text).matches()) {
+                throw new IllegalArgumentException("invalid secret");
+            }
+            return text;
+        }
+
+        @Override
+        public String range() {
+            return "16 to 200 characters without spaces, or empty";
+        }
+
+        @Override
+        public boolean isSecret() {
+            return true;
+        }
+    }
+
+    /** Any text. */
+    record Text() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            return text;
+        }
+
+        @Override
+        public String range() {
+            return "text";
+        }
+    }
+}

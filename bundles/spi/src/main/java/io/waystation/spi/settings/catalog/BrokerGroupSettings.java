@@ -1,0 +1,38 @@
+package io.waystation.spi.settings.catalog;
+
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType.Groups;
+import io.waystation.spi.settings.ValueType.Name;
+import io.waystation.spi.settings.ValueType.Port;
+
+import java.util.List;
+
+/** The broker groups that a node hosts. */
+final class BrokerGroupSettings {
+
+    static final List<Setting> ALL =
+            List.of(
+                    Setting.node(
+                            "broker.group",
+                            new Name(),
+                            "broker-a",
+                            "Name of the broker group that this node hosts (RocketMQ's"
+                                    + " brokerName)."),
+                    Setting.node(
+                            "broker.groups",
+                            new Groups(),
+                            "",
+                            "Broker groups of the cluster, each with the nodes that host a replica,"
+                                    + " preferred master first: g1@n1+n2+n3. Use the same value on"
+                                    + " every node. If empty, this node hosts the only replica of"
+                                    + " broker.group."),
+                    Setting.node(
+                            "broker.port",
+                            new Port(),
+                            10911,
+                            "Port of the broker, to which producers and consumers connect. With"
+                                    + " broker.groups, it is the port of the first group, and each"
+                                    + " further group uses the next port."));
+
+    private BrokerGroupSettings() {}
+}

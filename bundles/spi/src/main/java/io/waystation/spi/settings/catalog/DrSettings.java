@@ -1,0 +1,96 @@
+package io.waystation.spi.settings.catalog;
+
+import static io.waystation.spi.settings.catalog.Sizes.MIB;
+import static io.waystation.spi.settings.catalog.Sizes.TIB;
+
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType.Choice;
+import io.waystation.spi.settings.ValueType.Endpoints;
+import io.waystation.spi.settings.ValueType.FilePath;
+import io.waystation.spi.settings.ValueType.Nodes;
+import io.waystation.spi.settings.ValueType.OptionalName;
+import io.waystation.spi.settings.ValueType.Port;
+import io.waystation.spi.settings.ValueType.Whole;
+
+import java.util.List;
+
+/** The link between two sites. */
+final class DrSettings {
+
+    static final List<Setting> ALL =
+            List.of(
+                    Setting.node(
+                            "dr.site",
+                            new OptionalName(),
+                            "",
+                            "Name of this node's site for disaster recovery, or 'witness' on the"
+                                + " witness. It is stored in the log of each linked group and must"
+                                + " never change."),
+                    Setting.node(
+                            "dr.nodes",
+                            new Nodes(),
+                            "",
+                            "All nodes of both sites, each as site@host:port with its dr.port. If"
+                                    + " empty, there is no link."),
+                    Setting.node(
+                            "dr.primary",
+                            new OptionalName(),
+                            "",
+                            "The site that is the primary when a group is first linked; the same on"
+                                + " all nodes. Leave it unchanged after a switchover or failover."),
+                    Setting.node(
+                            "dr.witness",
+                            new Endpoints(),
+                            "",
+                            "Address of the witness's dr.port; the same on all nodes of both sites."
+                                + " It enables automatic failover, and a primary stops writing when"
+                                + " it reaches neither the witness nor the other site. If empty,"
+                                + " failover is manual."),
+                    Setting.node(
+                            "dr.port",
+                            new Port(),
+                            10900,
+                            "Port of the link between sites. It is opened only with dr.nodes, or on"
+                                    + " the witness."),
+                    Setting.node(
+                            "dr.tls.keystore",
+                            new FilePath(),
+                            "",
+                            "Key store (PKCS #12 or JKS) with the link's key and all certificates"
+                                    + " that it trusts, relative to the node's home."),
+                    Setting.node(
+                            "dr.tls.passwordFile",
+                            new FilePath(),
+                            "",
+                            "File whose first line is the password of dr.tls.keystore, relative to"
+                                    + " the node's home."),
+                    Setting.node(
+                            "dr.lag.bytesMax",
+                            new Whole(64 * MIB, TIB),
+                            256 * MIB,
+                            "Recovery-point limit of each group; the same on all nodes. An"
+                                + " automatic failover never loses more of the log than this. Keep"
+                                + " it below broker.quarantine.bytesMax."),
+                    Setting.node(
+                            "dr.lag.action",
+                            new Choice(List.of("alarm", "refuse")),
+                            "alarm",
+                            "Behaviour of the primary when its mirror falls behind. alarm: writes"
+                                + " continue, and above half of dr.lag.bytesMax only an operator"
+                                + " can fail over. refuse: writes beyond the limit fail with a"
+                                + " retryable error."),
+                    Setting.node(
+                            "dr.bandwidth.bytesPerSecond",
+                            new Whole(0, TIB),
+                            0,
+                            "Maximum average rate of compressed data that this node fetches from"
+                                    + " the other site. 0 disables the limit."),
+                    Setting.node(
+                            "dr.startupWaitMs",
+                            new Whole(0, 86_400_000),
+                            30_000,
+                            "How long a restarted primary rejects clients while it cannot verify"
+                                    + " that the other site has not taken over."));
+
+    private DrSettings() {}
+}

@@ -1,0 +1,52 @@
+package io.waystation.spi.settings.catalog;
+
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType.Host;
+import io.waystation.spi.settings.ValueType.Name;
+import io.waystation.spi.settings.ValueType.Networks;
+import io.waystation.spi.settings.ValueType.Words;
+
+import java.util.List;
+
+/** Identity and addresses of a node. */
+final class NodeSettings {
+
+    static final List<Setting> ALL =
+            List.of(
+                    Setting.node(
+                            "node.id",
+                            new Name(),
+                            "node-1",
+                            "Name of this node. It must be unique in the cluster."),
+                    Setting.node(
+                            "node.zone",
+                            new Name(),
+                            "default",
+                            "Zone (data centre or room) of this node."),
+                    Setting.node(
+                            "zone.networks",
+                            new Networks(),
+                            "",
+                            "Client networks of each zone, for local-first topics, for example"
+                                + " room-1@10.1.0.0/16. Use the same value on every node. A zone"
+                                + " that a client declares takes precedence."),
+                    Setting.node(
+                            "node.roles",
+                            new Words(List.of("nameserver", "broker", "console")),
+                            "nameserver,broker,console",
+                            "Roles that this node runs. A role that is not installed is skipped."),
+                    Setting.node(
+                            "bind.address",
+                            new Host(false),
+                            "127.0.0.1",
+                            "Address on which all ports listen. 0.0.0.0 listens on all addresses"
+                                    + " and requires advertised.address."),
+                    Setting.node(
+                            "advertised.address",
+                            new Host(true),
+                            "",
+                            "Host name or address by which clients and other nodes reach this node."
+                                    + " If empty, bind.address is used."));
+
+    private NodeSettings() {}
+}

@@ -1,0 +1,72 @@
+package io.waystation.spi.settings.catalog;
+
+import static io.waystation.spi.settings.catalog.Sizes.GIB;
+import static io.waystation.spi.settings.catalog.Sizes.TIB;
+
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType.Choice;
+import io.waystation.spi.settings.ValueType.Whole;
+
+import java.util.List;
+
+/** Replication strategies and the in-sync set. */
+final class ReplicationSettings {
+
+    private static final Setting MIN_IN_SYNC =
+            Setting.node(
+                    "broker.minInSync",
+                    new Whole(1, 99),
+                    2,
+                    "Minimum number of in-sync replicas, including the master, for the sync"
+                            + " strategy to accept writes.");
+
+    private static final Setting BELOW_MINIMUM =
+            Setting.node(
+                    "broker.belowMinimum",
+                    new Choice(List.of("refuse", "degrade")),
+                    "refuse",
+                    "Behaviour of the sync strategy with too few in-sync replicas. refuse: writes"
+                            + " fail with a retryable error. degrade: writes continue, and a disk"
+                            + " failure can then lose acknowledged messages.");
+
+    private static final Setting IN_SYNC_LAG =
+            Setting.node(
+                    "broker.inSyncLagMs",
+                    new Whole(1, 3_600_000),
+                    1000,
+                    "A replica that delays a commit for longer than this is removed from the"
+                            + " in-sync set until it has caught up.");
+
+    static final List<Setting> ALL =
+            List.of(
+                    Setting.node(
+                            "broker.strategy",
+                            new StrategyName(),
+                            "single",
+                            "Replication strategy: single (no replication), sync, async, raft, or"
+                                + " the name of a plugin's strategy. raft requires"
+                                + " store.flush=sync. While its strategy is not installed, a group"
+                                + " is read-only."),
+                    MIN_IN_SYNC,
+                    MIN_IN_SYNC.perGroup("minInSync"),
+                    BELOW_MINIMUM,
+                    BELOW_MINIMUM.perGroup("belowMinimum"),
+                    IN_SYNC_LAG,
+                    IN_SYNC_LAG.perGroup("inSyncLagMs"),
+                    Setting.group(
+                            "strategy",
+                            new Choice(List.of("sync", "async", "raft")),
+                            "When a send is acknowledged. sync: every in-sync replica has the"
+                                    + " message. async: the master has it. raft: a majority of the"
+                                    + " replicas has it, and the replicas elect their own master."
+                                    + " Overrides broker.strategy."),
+                    Setting.node(
+                            "broker.quarantine.bytesMax",
+                            new Whole(0, 16 * TIB),
+                            GIB,
+                            "Maximum size of a group's quarantine directory, where a replica keeps"
+                                + " messages that the new master does not have. If they do not fit,"
+                                + " the replica does not follow the new master."));
+
+    private ReplicationSettings() {}
+}

@@ -1,0 +1,50 @@
+package io.waystation.spi.settings.catalog;
+
+import static io.waystation.spi.settings.catalog.Sizes.GIB;
+
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType.Whole;
+
+import java.util.List;
+
+/** When messages are deleted. */
+final class RetentionSettings {
+
+    private static final Setting HOURS =
+            Setting.node(
+                    "broker.retention.hours",
+                    new Whole(0, 500_000),
+                    72,
+                    "Age at which messages are deleted, consumed or not. 0 disables the limit.");
+
+    private static final Setting BYTES =
+            Setting.node(
+                    "broker.retention.bytes",
+                    new Whole(0, Long.MAX_VALUE),
+                    0,
+                    "Size of a group's log above which its oldest messages are deleted. 0 disables"
+                            + " the limit.");
+
+    static final List<Setting> ALL =
+            List.of(
+                    HOURS,
+                    HOURS.perGroup("retentionHours"),
+                    BYTES,
+                    BYTES.perGroup("retentionBytes", new Whole(0, 1_000_000_000_000_000L)),
+                    Setting.node(
+                            "broker.retention.diskPercent",
+                            new Whole(0, 100),
+                            0,
+                            "Disk usage above which the oldest messages are deleted, consumed or"
+                                    + " not. With 0, only consumed messages are deleted, above 85%."
+                                    + " With 100, disk usage never deletes messages."),
+                    Setting.node(
+                            "broker.retention.pendingBytes",
+                            new Whole(0, Long.MAX_VALUE),
+                            4 * GIB,
+                            "Quota for scheduled and half messages that are preserved when their"
+                                    + " part of the log is deleted. When it is exhausted, deletion"
+                                    + " stops and the node logs the reason."));
+
+    private RetentionSettings() {}
+}

@@ -1,0 +1,12 @@
+package io.waystation.spi.settings.catalog;
+
+/** Units for ranges and defaults, in bytes. */
+final class Sizes {
+
+    static final long KIB = 1L << 10;
+    static final long MIB = 1L << 20;
+    static final long GIB = 1L << 30;
+    static final long TIB = 1L << 40;
+
+    private Sizes() {}
+}

@@ -1,0 +1,27 @@
+package io.waystation.spi.settings.catalog;
+
+import io.waystation.spi.settings.ValueType;
+
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * The name of a replication strategy. Shipped names are case-insensitive; a plugin chooses its own
+ * spelling.
+ */
+public record StrategyName() implements ValueType {
+
+    /** The strategies that are part of the appliance. */
+    public static final Set<String> SHIPPED = Set.of("single", "sync", "async", "raft");
+
+    @Override
+    public Object parse(String text) {
+        String lowerCase = text.toLowerCase(Locale.ROOT);
+        return SHIPPED.contains(lowerCase) ? lowerCase : new Name().parse(text);
+    }
+
+    @Override
+    public String range() {
+        return new Name().range();
+    }
+}
