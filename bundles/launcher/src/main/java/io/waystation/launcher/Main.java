@@ -1,8 +1,10 @@
 package io.waystation.launcher;
 
 import io.waystation.client.WaystationException;
+import io.waystation.drill.api.ApiException;
 import io.waystation.drill.cluster.ClusterException;
 import io.waystation.launcher.cli.CompletionCommand;
+import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.cli.HelpCommand;
 import io.waystation.launcher.cli.admin.BackupCommand;
 import io.waystation.launcher.cli.admin.BrokerGroupCommand;
@@ -103,7 +105,7 @@ import java.util.Objects;
                     + " running.",
             "Settings are in <home>/etc/waystation.properties, each explained where it stands."
         })
-public final class Main implements Runnable {
+public final class Main implements Runnable, GlobalOptions {
 
     static final String HOME_VARIABLE = "WAYSTATION_HOME";
 
@@ -177,6 +179,7 @@ public final class Main implements Runnable {
             case AlreadyRunningException e -> say(err, e, ExitCode.ALREADY_RUNNING);
             case StartException e -> say(err, e, ExitCode.FAILED);
             case WaystationException e -> say(err, e, ExitCode.FAILED);
+            case ApiException e -> say(err, e, ExitCode.FAILED);
             case ClusterException e -> say(err, e, ExitCode.FAILED);
             case FileSystemException e ->
                     say(err, new StartException(FileErrors.describe(e)), ExitCode.FAILED);
@@ -202,20 +205,20 @@ public final class Main implements Runnable {
         }
     }
 
-    /** The home that this command line means. */
-    public Home home(Installation installation) {
+    @Override
+    public Home home() {
         Path chosen = home;
         if (chosen == null) {
             String variable = System.getenv(HOME_VARIABLE);
             chosen =
                     variable == null || variable.isEmpty()
-                            ? installation.root()
+                            ? Installation.find().root()
                             : Path.of(variable);
         }
         return new Home(chosen.toAbsolutePath().normalize());
     }
 
-    /** Returns whether the output goes to a pipe or file, which gets message bodies unchanged. */
+    @Override
     public boolean isPiped() {
         return usesStandardOutput && !Terminal.isAttached();
     }

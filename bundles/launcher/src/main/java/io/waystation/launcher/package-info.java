@@ -38,8 +38,7 @@
  *
  * A configuration whose PID is the name of a role ({@code io.waystation.nameserver}, {@code .broker}, {@code .console})
  * exists only on a node with that role in {@code node.roles}: with {@code REQUIRE} the role's components stay quiet
- * elsewhere. A setting is added by one entry there and its text in {@code
- * appliance-config/etc/waystation.properties} (a test says what to write).
+ * elsewhere.
  *
  * <h2>3. Readiness</h2>
  *

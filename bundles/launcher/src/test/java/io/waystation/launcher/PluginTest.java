@@ -157,8 +157,7 @@ class PluginTest {
                 .activator(
                         "java.nio.file.Files.writeString(java.nio.file.Path.of(\""
                                 + trace
-                                + "\"), \"asleep\");"
-                                + " Thread.sleep(Long.MAX_VALUE);",
+                                + "\"), \"asleep\"); Thread.sleep(Long.MAX_VALUE);",
                         "")
                 .writeTo(tree.plugins());
         try (NodeProcess node = NodeProcess.start(tree, home, "run", "-D", "nameserver.port=0")) {
@@ -166,6 +165,31 @@ class PluginTest {
             node.await("the plugin's start", () -> lines(trace).contains("asleep"));
             assertTrue(node.isAlive());
             assertFalse(node.out().contains("asleep"));
+        }
+    }
+
+    @Test
+    void aPluginGetsItsOwnSettingsAsTheyAreWhenItIsInstalled() throws IOException {
+        InstalledTree tree = InstalledTree.in(folder, List.of());
+        Path home = folder.resolve("home");
+        SampleBundle plugin =
+                SampleBundle.named("mine", "1.0.0")
+                        .header("Import-Package", "org.osgi.framework, org.osgi.service.cm")
+                        .activator(
+"""
+var type = org.osgi.service.cm.ConfigurationAdmin.class;
+var values = context.getService(context.getServiceReference(type))
+        .getConfiguration("io.waystation.plugin.mine", "?").getProperties();
+System.out.println(values.get("plugin.mine.a") + " " + values.get("plugin.mine.b")
+        + " " + values.get("plugin.absent.c"));
+""",
+                                "");
+        try (NodeProcess node =
+                NodeProcess.start(tree, home, "run", "-Dplugin.mine.a=1", "-Dplugin.absent.c=3")) {
+            node.awaitReady();
+            Files.writeString(home.resolve("etc/waystation.properties"), "plugin.mine.b = 5s");
+            plugin.writeTo(home.resolve("plugins"));
+            node.await("the plugin's settings", () -> node.out().contains("1 5s null"));
         }
     }
 
@@ -183,7 +207,8 @@ class PluginTest {
                 + name
                 + " "
                 + version
-                + "\\n\", java.nio.file.StandardOpenOption.CREATE,"
+                + "\\n"
+                + "\", java.nio.file.StandardOpenOption.CREATE,"
                 + " java.nio.file.StandardOpenOption.APPEND);";
     }
 

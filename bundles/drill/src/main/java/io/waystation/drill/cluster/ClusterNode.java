@@ -1,8 +1,11 @@
 package io.waystation.drill.cluster;
 
+import io.waystation.drill.api.ApiClient;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * A node of a local cluster.
@@ -21,6 +24,9 @@ record ClusterNode(
 
     /** Ports in front of those of the groups. */
     static final int PORTS_OF_NODE = 4;
+
+    /** Long enough for a hand-over. */
+    private static final Duration API_TIMEOUT = Duration.ofSeconds(10);
 
     ClusterNode with(NodeProcess started) {
         return new ClusterNode(name, home, host, firstPort, started);
@@ -75,6 +81,11 @@ record ClusterNode(
 
     String console() {
         return address(consolePort());
+    }
+
+    /** Signs in to the node's HTTP API; the caller closes the session. */
+    ApiClient api() {
+        return ApiClient.local("http://" + console(), home.resolve("data"), API_TIMEOUT);
     }
 
     private String address(int port) {

@@ -2,15 +2,15 @@ package io.waystation.drill.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import java.io.IOException;
-import java.util.Map;
+import io.waystation.drill.api.ApiClient;
+import io.waystation.drill.api.ApiException;
 
 /** Checks the DR link of two local sites through the HTTP API. */
-record LinkProbe(ClusterFile cluster, NodeApi api) {
+record LinkProbe(ClusterFile cluster) {
     /** Returns what keeps a group from being mirrored; empty if all are. */
     String missing() {
-        try {
-            JsonNode links = api.ask(cluster.nodes().getFirst(), "GET", "/dr", Map.of());
+        try (ApiClient api = cluster.nodes().getFirst().api()) {
+            JsonNode links = api.get("/dr");
             for (JsonNode link : links) {
                 String state = link.path("state").asText();
                 String detail = link.path("detail").asText();
@@ -20,7 +20,7 @@ record LinkProbe(ClusterFile cluster, NodeApi api) {
                 }
             }
             return links.size() < cluster.plan().groups() ? "not all groups are linked yet" : "";
-        } catch (IOException e) {
+        } catch (ApiException e) {
             return "the state of the link is unknown: " + e.getMessage();
         }
     }

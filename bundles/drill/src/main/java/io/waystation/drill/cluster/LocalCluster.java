@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.drill.api.ApiClient;
+import io.waystation.drill.api.ApiException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +43,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Launch launch;
     private final Patience patience;
     private final StatusReader reader;
-    private final NodeApi api = new NodeApi();
+
     private volatile ClusterFile file;
     private @Nullable Cables cables;
 
@@ -165,7 +167,7 @@ public final class LocalCluster implements AutoCloseable {
         start(file.nodes().stream().map(ClusterNode::name).toList(), limit);
         awaitMasters(limit);
         if (plan().sites() != SiteLayout.ONE) {
-            patience.await(limit, new LinkProbe(file, api)::missing);
+            patience.await(limit, new LinkProbe(file)::missing);
         }
     }
 
@@ -324,14 +326,14 @@ public final class LocalCluster implements AutoCloseable {
     public String controllerLeader() {
         for (ClusterNode node : file.nodes()) {
             if (node.state() == ProcessState.RUNNING) {
-                try {
-                    for (JsonNode each : api.ask(node, "GET", "/nodes", Map.of())) {
+                try (ApiClient api = node.api()) {
+                    for (JsonNode each : api.get("/nodes")) {
                         if (each.path("leader").asBoolean()) {
                             return each.path("id").asText();
                         }
                     }
-                } catch (IOException noAnswer) {
-                    // Perhaps the next one gives one.
+                } catch (ApiException unreachable) {
+                    // Try the next node.
                 }
             }
         }
@@ -346,12 +348,11 @@ public final class LocalCluster implements AutoCloseable {
         patience.await(
                 limit,
                 () -> {
-                    try {
+                    try (ApiClient api = file.node(node).api()) {
                         String path = "/broker-groups/" + group + "/hand-over";
-                        JsonNode unused =
-                                api.ask(file.node(node), "POST", path, Map.of("to", node));
+                        JsonNode unused = api.post(path, Map.of("to", node));
                         return "";
-                    } catch (IOException e) {
+                    } catch (ApiException e) {
                         return group + " is not handed over to " + node + ": " + e.getMessage();
                     }
                 });
@@ -363,13 +364,13 @@ public final class LocalCluster implements AutoCloseable {
         patience.await(
                 limit,
                 () -> {
-                    try {
-                        if (api.ask(node, "GET", "/balance", Map.of()).isEmpty()) {
+                    try (ApiClient api = node.api()) {
+                        if (api.get("/balance").isEmpty()) {
                             return "";
                         }
-                        JsonNode unused = api.ask(node, "POST", "/balance", Map.of());
+                        JsonNode unused = api.post("/balance", Map.of());
                         return "one node was master of more groups than others";
-                    } catch (IOException e) {
+                    } catch (ApiException e) {
                         return "masters are not spread: " + e.getMessage();
                     }
                 });
@@ -439,7 +440,7 @@ public final class LocalCluster implements AutoCloseable {
     @Override
     public void close() {
         reader.close();
-        api.close();
+
         if (cables != null) {
             cables.close();
         }

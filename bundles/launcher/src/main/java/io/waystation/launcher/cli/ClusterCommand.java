@@ -2,17 +2,15 @@ package io.waystation.launcher.cli;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
-import io.waystation.launcher.Main;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
-import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.Logging;
 import io.waystation.launcher.home.NodeLock;
-import io.waystation.launcher.home.NodeState;
 import io.waystation.launcher.home.Role;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
+import io.waystation.launcher.node.NodeState;
 import io.waystation.launcher.text.ControlCharacters;
 import io.waystation.launcher.text.Terminal;
 import io.waystation.wire.Credentials;
@@ -75,7 +73,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
         Logging.mute();
         try (Waystation client = Waystation.connect(options())) {
             run(client);
-            return ExitCode.STOPPED;
+            return ExitCode.OK;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()));
         }
@@ -121,12 +119,11 @@ public abstract class ClusterCommand implements Callable<Integer> {
     }
 
     public final boolean isPiped() {
-        return ((Main) spec().root().userObject()).isPiped();
+        return GlobalOptions.of(spec).isPiped();
     }
 
     private Home home() {
-        Main main = (Main) spec().root().userObject();
-        return main.home(Installation.find());
+        return GlobalOptions.of(spec).home();
     }
 
     /** The name servers of the node that runs on this home, else those that its settings name. */

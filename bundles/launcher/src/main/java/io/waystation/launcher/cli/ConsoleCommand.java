@@ -3,9 +3,8 @@ package io.waystation.launcher.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
-import io.waystation.launcher.Main;
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.home.ExitCode;
-import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.Logging;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.text.Terminal;
@@ -61,35 +60,34 @@ public abstract class ConsoleCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
 
     /** What the command does. */
-    public abstract void run(ConsoleClient client);
+    public abstract void run(ApiClient client);
 
     @Override
     public final Integer call() throws IOException {
         Logging.mute();
-        try (ConsoleClient client = connect()) {
+        try (ApiClient client = connect()) {
             run(client);
         }
-        return ExitCode.STOPPED;
+        return ExitCode.OK;
     }
 
     /** Signs in once more. */
-    public final ConsoleClient connect() throws IOException {
+    public final ApiClient connect() throws IOException {
         if (timeoutSeconds < 1) {
             throw new ParameterException(spec().commandLine(), "--timeout must be positive");
         }
         Duration limit = limit();
         if (console == null && user == null) {
-            Main main = (Main) spec().root().userObject();
-            return ConsoleClient.local(main.home(Installation.find()), limit);
+            return LocalApi.connect(GlobalOptions.of(spec).home(), limit);
         }
         String token = System.getenv(TOKEN);
         if (console != null && user == null && token != null) {
-            return ConsoleClient.withToken(console, token, limit);
+            return ApiClient.withToken(console, token, limit);
         }
         if (console == null || user == null) {
             throw new ParameterException(spec().commandLine(), "--console and --user go together");
         }
-        return ConsoleClient.of(console, user, password(), limit);
+        return ApiClient.of(console, user, password(), limit);
     }
 
     private String password() {

@@ -36,7 +36,7 @@ public final class HelpCommand implements Callable<Integer> {
             }
         }
         chosen.usage(System.out);
-        return ExitCode.STOPPED;
+        return ExitCode.OK;
     }
 
     /** Joins description lines that end mid-sentence: the first line is a command's summary. */

@@ -2,11 +2,16 @@ package io.waystation.launcher.config;
 
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.Role;
+import io.waystation.spi.settings.PluginSettings;
+import io.waystation.spi.settings.Scope;
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,13 +25,13 @@ import java.util.Set;
  *
  * @param values each setting of the catalogue with its value
  * @param sources where the value of a key was written; keys at their default are absent
+ * @param pluginValues the {@code plugin.NAME.*} entries, not validated
  */
-public record Settings(Map<String, Object> values, Map<String, String> sources) {
-
-    public static final String FILE_NAME = "waystation.properties";
+public record Settings(
+        Map<String, Object> values, Map<String, String> sources, Map<String, String> pluginValues) {
 
     /**
-     * Reads and checks everything, so that all mistakes are told at once.
+     * Reads and checks everything, so that all errors are reported at once.
      *
      * @throws ConfigurationException naming each mistake with file and line, or {@code -D}
      */
@@ -65,32 +70,36 @@ public record Settings(Map<String, Object> values, Map<String, String> sources) 
     private static Settings check(Map<String, SettingsFile.Entry> written, List<String> problems) {
         Map<String, Object> values = new LinkedHashMap<>();
         Map<String, String> sources = new LinkedHashMap<>();
-        SettingsCatalogue.ALL.forEach(
-                setting -> values.put(setting.key(), setting.type().parse(setting.defaultText())));
+        Map<String, String> pluginValues = new LinkedHashMap<>();
+        SettingsCatalog.of(Scope.NODE)
+                .forEach(
+                        setting ->
+                                values.put(
+                                        setting.key(),
+                                        setting.type().parse(setting.defaultText())));
         for (SettingsFile.Entry entry : written.values()) {
-            Setting setting = SettingsCatalogue.find(entry.key()).orElse(null);
+            if (PluginSettings.ownerOf(entry.key()).isPresent()) {
+                // Validated by the plugin, which may not be installed yet.
+                pluginValues.put(entry.key(), entry.value());
+                continue;
+            }
+            Setting setting = SettingsCatalog.find(entry.key()).orElse(null);
             if (setting == null) {
                 problems.add(entry.source() + ": " + unknown(entry.key()));
                 continue;
             }
             try {
-                values.put(entry.key(), SettingValues.parse(setting, entry.value()));
+                values.put(entry.key(), setting.parse(entry.value()));
                 sources.put(entry.key(), entry.source());
             } catch (IllegalArgumentException e) {
-                problems.add(
-                        entry.source()
-                                + ": "
-                                + entry.key()
-                                + " must be "
-                                + setting.type().range()
-                                + shown(setting, entry.value()));
+                problems.add(entry.source() + ": " + e.getMessage());
             }
         }
-        return new Settings(Map.copyOf(values), Map.copyOf(sources));
+        return new Settings(Map.copyOf(values), Map.copyOf(sources), Map.copyOf(pluginValues));
     }
 
     private static String unknown(String key) {
-        Optional<String> nearest = SettingsCatalogue.nearest(key);
+        Optional<String> nearest = nearest(key);
         // Possibly a secret that was wrapped onto a line of its own.
         if (nearest.isEmpty() && !key.contains(".")) {
             return "unknown setting";
@@ -103,18 +112,19 @@ public record Settings(Map<String, Object> values, Map<String, String> sources) 
 
     private static String optionSource(String key, String value) {
         boolean isSecret =
-                SettingsCatalogue.nearest(key)
-                        .flatMap(SettingsCatalogue::find)
-                        .filter(setting -> setting.type() instanceof ValueType.Secret)
+                nearest(key)
+                        .flatMap(SettingsCatalog::find)
+                        .filter(setting -> setting.type().isSecret())
                         .isPresent();
         return "-D " + key + (isSecret ? "" : "=" + value);
     }
 
-    /** A value that mentions a secret may be two lines that were joined by accident. */
-    private static String shown(Setting setting, String value) {
-        return setting.type() instanceof ValueType.Secret || value.contains("secret")
-                ? ""
-                : ", not '" + value + "'";
+    /** Returns the declared key that is closest to a misspelt one, within three edits. */
+    private static Optional<String> nearest(String unknown) {
+        return SettingsCatalog.of(Scope.NODE).stream()
+                .map(Setting::key)
+                .filter(key -> EditDistance.between(key, unknown) <= 3)
+                .min(Comparator.comparingInt(key -> EditDistance.between(key, unknown)));
     }
 
     public String text(String key) {

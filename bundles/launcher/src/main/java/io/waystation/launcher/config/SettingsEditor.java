@@ -4,6 +4,8 @@ import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.settings.SettingText;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -104,8 +106,8 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
             throws IOException {
         boolean hasSecret =
                 changes.keySet().stream()
-                        .flatMap(key -> SettingsCatalogue.find(key).stream())
-                        .anyMatch(setting -> setting.type() instanceof ValueType.Secret);
+                        .flatMap(key -> SettingsCatalog.find(key).stream())
+                        .anyMatch(setting -> setting.type().isSecret());
         return hasSecret
                 ? PosixFilePermissions.fromString("rw-------")
                 : Files.getPosixFilePermissions(file);
@@ -141,13 +143,7 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         Map<String, String> texts = new TreeMap<>();
         Settings.load(file, overrides)
                 .values()
-                .forEach(
-                        (key, value) ->
-                                texts.put(
-                                        key,
-                                        value instanceof String[] list
-                                                ? String.join(",", list)
-                                                : value.toString()));
+                .forEach((key, value) -> texts.put(key, SettingText.format(value)));
         return texts;
     }
 
@@ -183,6 +179,6 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
     }
 
     private static Path sibling(Home home, String ending) {
-        return home.settings().resolveSibling(Settings.FILE_NAME + "." + ending);
+        return home.settings().resolveSibling(Home.SETTINGS_FILE + "." + ending);
     }
 }

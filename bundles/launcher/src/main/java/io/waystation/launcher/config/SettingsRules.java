@@ -1,5 +1,10 @@
 package io.waystation.launcher.config;
 
+import io.waystation.spi.settings.Scope;
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
+
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -9,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What must hold between settings. */
+/** Constraints between settings. */
 final class SettingsRules {
 
     private static final String KEYSTORE = "console.tls.keystore";
@@ -21,7 +26,7 @@ final class SettingsRules {
         checkAddresses(settings, problems);
         checkPorts(settings, problems);
         checkConsole(settings, problems);
-        DrSettings.check(settings, problems);
+        DrRules.check(settings, problems);
     }
 
     private static void checkAddresses(Settings settings, List<String> problems) {
@@ -79,7 +84,7 @@ final class SettingsRules {
      */
     private static void checkPorts(Settings settings, List<String> problems) {
         Map<Integer, String> users = new HashMap<>();
-        for (Setting setting : SettingsCatalogue.ALL) {
+        for (Setting setting : SettingsCatalog.of(Scope.NODE)) {
             String key = setting.key();
             if (setting.type() instanceof ValueType.Port && settings.sources().containsKey(key)) {
                 int port = settings.port(key);

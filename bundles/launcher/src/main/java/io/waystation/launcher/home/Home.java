@@ -1,6 +1,5 @@
 package io.waystation.launcher.home;
 
-import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.host.FileErrors;
 
 import java.io.IOException;
@@ -18,6 +17,8 @@ import java.util.stream.Stream;
  * @param root its folder, absolute
  */
 public record Home(Path root) {
+
+    public static final String SETTINGS_FILE = "waystation.properties";
 
     public Path etc() {
         return root.resolve("etc");
@@ -46,7 +47,7 @@ public record Home(Path root) {
     }
 
     public Path settings() {
-        return etc().resolve(Settings.FILE_NAME);
+        return etc().resolve(Home.SETTINGS_FILE);
     }
 
     /** Keys of the node itself, for its user; absent before there are client users. */

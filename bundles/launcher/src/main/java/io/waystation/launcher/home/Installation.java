@@ -2,6 +2,9 @@ package io.waystation.launcher.home;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 
 /**
  * The installed tree, which a running node only reads.
@@ -43,5 +46,14 @@ public record Installation(Path root) {
 
     public Path script() {
         return root.resolve("bin").resolve("waystation");
+    }
+
+    /** Returns the command line that runs a node in the foreground. */
+    public List<String> runCommand(Home home, Map<String, String> overrides) {
+        List<String> line =
+                new ArrayList<>(
+                        List.of(script().toString(), "run", "--home", home.root().toString()));
+        overrides.forEach((key, value) -> line.addAll(List.of("-D", key + "=" + value)));
+        return line;
     }
 }

@@ -1,6 +1,5 @@
 package io.waystation.launcher.node;
 
-import io.waystation.launcher.cli.node.RunCommand;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.disk.EmergencyReserve;
@@ -11,7 +10,6 @@ import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.Logging;
 import io.waystation.launcher.home.NodeLock;
-import io.waystation.launcher.home.NodeState;
 import io.waystation.launcher.home.Role;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.ConsoleUrlFile;
@@ -75,7 +73,7 @@ public final class Node {
     private volatile @Nullable Container container;
     private volatile boolean stopping;
     private boolean stopped;
-    private int exitCode = ExitCode.STOPPED;
+    private int exitCode = ExitCode.OK;
 
     private Node(
             Installation installation,
@@ -87,7 +85,7 @@ public final class Node {
         this.home = home;
         this.settings = settings;
         this.out = out;
-        command = RunCommand.line(installation, home, overrides);
+        command = installation.runCommand(home, overrides);
         editor = new SettingsEditor(home, overrides);
         this.state =
                 new NodeState(
@@ -170,7 +168,7 @@ public final class Node {
         Container made = Container.boot(installation, home, build);
         container = made;
         HealthFile.maintain(home, made.context());
-        SettingsPublisher.publish(made.context(), settings, home);
+        SettingsPublisher.publish(made.context(), settings, home, editor.overrides());
         offer(made.context(), Runnable.class, this::restart, "restart");
         offer(made.context(), UnaryOperator.class, editor, "settings");
         Set<Role> roles = rolesToRun(made.installedRoles());

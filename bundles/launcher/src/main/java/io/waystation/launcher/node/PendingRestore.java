@@ -1,6 +1,5 @@
 package io.waystation.launcher.node;
 
-import io.waystation.launcher.cli.BackupTable;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
@@ -52,7 +51,7 @@ final class PendingRestore {
     }
 
     private static void restore(Restore restore, Path folder) {
-        List<Backup> backups = BackupTable.read(folder);
+        List<Backup> backups = StoredBackups.read(folder);
         backups.forEach(restore::check);
         for (Backup backup : backups) {
             LOG.info("Restores {} from {}", restore.target(backup), backup.folder());

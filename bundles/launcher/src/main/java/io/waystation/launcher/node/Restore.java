@@ -1,6 +1,5 @@
 package io.waystation.launcher.node;
 
-import io.waystation.launcher.cli.BackupTable;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
@@ -82,7 +81,7 @@ public record Restore(Home home, Settings settings) {
      * @param replace whether there may be something
      */
     public void carryOut(Backup backup, boolean replace) {
-        BackupTable.orSay(
+        StoredBackups.reportingErrors(
                 () -> {
                     backup.restoreTo(target(backup), replace);
                     return true;

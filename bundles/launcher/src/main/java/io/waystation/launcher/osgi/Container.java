@@ -1,6 +1,5 @@
 package io.waystation.launcher.osgi;
 
-import io.waystation.launcher.config.ValueType;
 import io.waystation.launcher.home.Build;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Installation;
@@ -8,6 +7,7 @@ import io.waystation.launcher.home.Role;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.launcher.host.NativeLibraries;
+import io.waystation.spi.settings.SettingText;
 
 import org.apache.felix.framework.FrameworkFactory;
 import org.osgi.framework.Bundle;
@@ -125,7 +125,7 @@ public final class Container {
         for (Bundle bundle : installed) {
             String header = bundle.getHeaders().get(ROLE_HEADER);
             if (header != null) {
-                for (String word : ValueType.Lists.split(header)) {
+                for (String word : SettingText.split(header)) {
                     roles.add(
                             Role.of(word)
                                     .orElseThrow(

@@ -1,8 +1,8 @@
 package io.waystation.launcher.osgi;
 
-import io.waystation.launcher.config.SettingValues;
 import io.waystation.launcher.home.Role;
 import io.waystation.launcher.home.StartException;
+import io.waystation.spi.settings.catalog.StrategyName;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -107,7 +107,7 @@ public final class Readiness {
                 waiting.isEmpty() ? "" : "; components that wait: " + String.join("; ", waiting));
         if (expected.contains(Role.BROKER)
                 && !ready.contains(Role.BROKER)
-                && !SettingValues.SHIPPED_STRATEGIES.contains(strategy)) {
+                && !StrategyName.SHIPPED.contains(strategy)) {
             LOG.warn(
                     "broker.strategy '{}' is not shipped with Waystation: the broker waits until a"
                             + " plugin in plugins/ provides it",

@@ -1,66 +1,128 @@
 package io.waystation.launcher.osgi;
 
-import io.waystation.launcher.config.ComponentPid;
-import io.waystation.launcher.config.Setting;
 import io.waystation.launcher.config.Settings;
-import io.waystation.launcher.config.SettingsCatalogue;
+import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Role;
 import io.waystation.launcher.home.StartException;
+import io.waystation.spi.settings.PluginSettings;
 
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Hands the settings to components, as the package's documentation promises. */
+/**
+ * Passes the node's settings to components through the Configuration Admin service. Thread-safe.
+ */
 public final class SettingsPublisher {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsPublisher.class);
+
+    private static final String PID_PREFIX = "io.waystation.";
+
+    /** Configurations that exist on every node, whatever its roles. */
+    private static final List<String> COMMON = List.of("node", "controller", "store", "transport");
 
     /** Any bundle may read any of these configurations. */
     private static final String ANY_BUNDLE = "?";
 
-    private SettingsPublisher() {}
+    private final ConfigurationAdmin admin;
+    private final Home home;
+    private final Set<String> configuredPlugins = new HashSet<>();
 
-    public static void publish(BundleContext context, Settings settings, Home home) {
+    private SettingsPublisher(ConfigurationAdmin admin, Home home) {
+        this.admin = admin;
+        this.home = home;
+    }
+
+    /**
+     * Publishes all settings, and those of plugins again whenever a plugin is installed or updated.
+     *
+     * @param overrides the {@code -D} options of this run
+     */
+    public static void publish(
+            BundleContext context, Settings settings, Home home, Map<String, String> overrides) {
         ServiceReference<ConfigurationAdmin> reference =
                 context.getServiceReference(ConfigurationAdmin.class);
         if (reference == null) {
             throw new StartException(
-                    "The installation has no configuration service: bundles/10-container is not"
-                            + " complete");
+                    "The installation has no configuration service: bundles/10-container is"
+                            + " incomplete");
         }
-        ConfigurationAdmin admin = context.getService(reference);
-        Set<Role> roles = settings.roles();
+        SettingsPublisher publisher = new SettingsPublisher(context.getService(reference), home);
         try {
-            for (ComponentPid pid : ComponentPid.values()) {
-                if (pid.role().isEmpty() || roles.contains(pid.role().get())) {
-                    admin.getConfiguration(pid.pid(), ANY_BUNDLE)
-                            .update(FrameworkUtil.asDictionary(propertiesOf(pid, settings, home)));
-                }
-            }
+            publisher.publishNode(settings);
+            publisher.publishPlugins(settings);
         } catch (IOException e) {
-            throw new StartException("Cannot hand the settings to the components: " + e, e);
-        } finally {
-            context.ungetService(reference);
+            throw new StartException("Failed to publish the settings: " + e, e);
+        }
+        SynchronousBundleListener reload =
+                event -> {
+                    if (event.getType() == BundleEvent.INSTALLED
+                            || event.getType() == BundleEvent.UPDATED) {
+                        publisher.reloadPlugins(overrides);
+                    }
+                };
+        context.addBundleListener(reload);
+    }
+
+    private void publishNode(Settings settings) throws IOException {
+        Map<String, Object> properties = new HashMap<>(settings.values());
+        properties.put("advertised.address", settings.advertisedAddress());
+        properties.put("data.folder", home.data().toString());
+        for (String name : COMMON) {
+            update(PID_PREFIX + name, properties);
+        }
+        for (Role role : settings.roles()) {
+            update(PID_PREFIX + role.word(), properties);
         }
     }
 
-    static Map<String, Object> propertiesOf(ComponentPid pid, Settings settings, Home home) {
-        Map<String, Object> properties = new LinkedHashMap<>();
-        for (Setting setting : SettingsCatalogue.ALL) {
-            if (setting.pid() == pid) {
-                properties.put(setting.key(), settings.value(setting.key()));
+    private void reloadPlugins(Map<String, String> overrides) {
+        try {
+            publishPlugins(Settings.load(home.settings(), overrides));
+        } catch (IOException | ConfigurationException e) {
+            LOG.warn(
+                    "Failed to reload the plugin settings; keeping the previous values: {}",
+                    e.getMessage());
+        }
+    }
+
+    private synchronized void publishPlugins(Settings settings) throws IOException {
+        Map<String, Map<String, Object>> byPlugin = new HashMap<>();
+        settings.pluginValues()
+                .forEach(
+                        (key, value) ->
+                                byPlugin.computeIfAbsent(
+                                                PluginSettings.ownerOf(key).orElseThrow(),
+                                                _ -> new HashMap<>())
+                                        .put(key, value));
+        // A plugin whose last line was removed returns to its defaults.
+        configuredPlugins.addAll(byPlugin.keySet());
+        for (String plugin : configuredPlugins) {
+            try {
+                update(PluginSettings.PID_PREFIX + plugin, byPlugin.getOrDefault(plugin, Map.of()));
+            } catch (IllegalArgumentException e) {
+                // For example, two keys that differ only in case.
+                LOG.error("Ignoring the settings of plugin {}: {}", plugin, e.getMessage());
             }
         }
-        if (pid == ComponentPid.NODE) {
-            properties.put("advertised.address", settings.advertisedAddress());
-            properties.put("data.folder", home.data().toString());
-        }
-        return properties;
+    }
+
+    private void update(String pid, Map<String, Object> properties) throws IOException {
+        admin.getConfiguration(pid, ANY_BUNDLE)
+                .updateIfDifferent(FrameworkUtil.asDictionary(properties));
     }
 }

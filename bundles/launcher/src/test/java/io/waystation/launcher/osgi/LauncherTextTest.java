@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.launcher.cli.Json;
 import io.waystation.launcher.home.Home;
-import io.waystation.launcher.home.NodeState;
 import io.waystation.launcher.home.Role;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.node.NodeState;
 import io.waystation.launcher.node.ReadyLine;
 
 import org.junit.jupiter.api.Test;
@@ -109,7 +109,7 @@ class LauncherTextTest {
         facts.put("b", 1L);
         facts.put("c", true);
 
-        assertEquals("{\"a\":\"say \\\"hi\\\" \\\\ \\u000a\",\"b\":1,\"c\":true}", Json.of(facts));
+        assertEquals("{\"a\":\"say \\\"hi\\\" \\\\ \\n\",\"b\":1,\"c\":true}", Json.of(facts));
     }
 
     @Test

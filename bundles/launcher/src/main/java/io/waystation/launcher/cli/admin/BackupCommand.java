@@ -4,13 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.BackupTable;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Table;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.node.StoredBackups;
 import io.waystation.store.lmdb.backup.Backup;
 
 import picocli.CommandLine.Command;
@@ -59,7 +60,7 @@ public final class BackupCommand extends CommandGroup {
                 "acknowledged before is in it. It goes on when this command is ended."
             })
     static final class Create extends ConsoleCommand {
-        private static final long LOOK_AGAIN_NS = 200_000_000;
+        private static final long POLL_INTERVAL_NS = 200_000_000;
         private static final int PERCENT_STEP = 10;
 
         @Option(
@@ -82,14 +83,14 @@ public final class BackupCommand extends CommandGroup {
         private final Map<Long, Long> percentTold = new HashMap<>();
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             String folder = to.toAbsolutePath().normalize().toString();
             Set<Long> begun = new HashSet<>();
             client.post(PATH, Map.of("group", group, "to", folder))
                     .forEach(run -> begun.add(run.path("id").asLong()));
             ArrayNode ours = look(client, begun);
             while (!isOver(ours)) {
-                LockSupport.parkNanos(LOOK_AGAIN_NS);
+                LockSupport.parkNanos(POLL_INTERVAL_NS);
                 ours = look(client, begun);
             }
             print(ours, COLUMNS);
@@ -100,7 +101,7 @@ public final class BackupCommand extends CommandGroup {
             }
         }
 
-        private ArrayNode look(ConsoleClient client, Set<Long> begun) {
+        private ArrayNode look(ApiClient client, Set<Long> begun) {
             ArrayNode ours = JsonNodeFactory.instance.arrayNode();
             for (JsonNode run : client.get(PATH)) {
                 if (begun.contains(run.path("id").asLong())) {
@@ -139,7 +140,7 @@ public final class BackupCommand extends CommandGroup {
     @Command(name = "list", description = "The backups that were begun since the node was started.")
     static final class List extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             print(client.get(PATH), COLUMNS);
         }
     }
@@ -161,11 +162,11 @@ public final class BackupCommand extends CommandGroup {
         @Override
         public Integer call() {
             Table table = BackupTable.empty();
-            for (Backup backup : BackupTable.read(folder)) {
-                BackupTable.add(table, backup, BackupTable.verify(backup), backup.folder());
+            for (Backup backup : StoredBackups.read(folder)) {
+                BackupTable.add(table, backup, StoredBackups.verify(backup), backup.folder());
             }
             System.out.print(json ? table.json() : table.text());
-            return ExitCode.STOPPED;
+            return ExitCode.OK;
         }
     }
 }

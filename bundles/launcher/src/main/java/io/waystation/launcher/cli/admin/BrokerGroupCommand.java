@@ -2,8 +2,8 @@ package io.waystation.launcher.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 
 import picocli.CommandLine.ArgGroup;
@@ -41,7 +41,7 @@ public final class BrokerGroupCommand extends CommandGroup {
     @Command(name = "list", description = "The broker groups of the cluster.")
     static final class List extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             JsonNode groups = client.get(PATH);
             print(groups, COLUMNS);
             Set<String> all = zones(groups);
@@ -72,9 +72,9 @@ public final class BrokerGroupCommand extends CommandGroup {
         private String group = "";
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             print(
-                    client.get(PATH + "/" + ConsoleClient.encoded(group)).path("replicas"),
+                    client.get(PATH + "/" + ApiClient.encoded(group)).path("replicas"),
                     "node",
                     "zone",
                     "address",
@@ -100,9 +100,9 @@ public final class BrokerGroupCommand extends CommandGroup {
         private String group = "";
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             print(
-                    client.get(PATH + "/" + ConsoleClient.encoded(group) + "/history"),
+                    client.get(PATH + "/" + ApiClient.encoded(group) + "/history"),
                     "term",
                     "before",
                     "master",
@@ -131,7 +131,7 @@ public final class BrokerGroupCommand extends CommandGroup {
         private String node = "";
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             change(client, "hand-over", "to", node, "group", "from", "to", "obstacle");
         }
     }
@@ -170,11 +170,11 @@ public final class BrokerGroupCommand extends CommandGroup {
         }
 
         @Override
-        public void run(ConsoleClient client) {
-            String path = PATH + "/" + ConsoleClient.encoded(group) + "/unclean-election";
+        public void run(ApiClient client) {
+            String path = PATH + "/" + ApiClient.encoded(group) + "/unclean-election";
             if (consent.isDryRun) {
                 printOne(
-                        client.get(path + "?node=" + ConsoleClient.encoded(node)),
+                        client.get(path + "?node=" + ApiClient.encoded(node)),
                         "group",
                         "to",
                         "missing",
@@ -206,7 +206,7 @@ public final class BrokerGroupCommand extends CommandGroup {
         private String node = "";
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             change(client, "add-replica", "node", node, PLANNED);
         }
     }
@@ -224,7 +224,7 @@ public final class BrokerGroupCommand extends CommandGroup {
         private String node = "";
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             change(client, "remove-replica", "node", node, PLANNED);
         }
     }
@@ -243,14 +243,10 @@ public final class BrokerGroupCommand extends CommandGroup {
          * @param columns of what would be done
          */
         final void change(
-                ConsoleClient client,
-                String what,
-                String parameter,
-                String node,
-                String... columns) {
-            String path = PATH + "/" + ConsoleClient.encoded(group) + "/" + what;
+                ApiClient client, String what, String parameter, String node, String... columns) {
+            String path = PATH + "/" + ApiClient.encoded(group) + "/" + what;
             if (isDryRun) {
-                String query = "?" + parameter + "=" + ConsoleClient.encoded(node);
+                String query = "?" + parameter + "=" + ApiClient.encoded(node);
                 printOne(client.get(path + query), columns);
             } else {
                 printOne(client.post(path, Map.of(parameter, node)), COLUMNS);

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.home.StartException;
 import io.waystation.wire.Credentials;
@@ -43,7 +43,7 @@ public final class ClientUserCommand extends CommandGroup {
     private static final String[] CLIENT = {"id", "address", "accessKey", "refusal"};
 
     private static String path(String accessKey) {
-        return PATH + "/" + ConsoleClient.encoded(accessKey);
+        return PATH + "/" + ApiClient.encoded(accessKey);
     }
 
     /** What a user may do, as far as it is said. */
@@ -86,7 +86,7 @@ public final class ClientUserCommand extends CommandGroup {
     @Command(name = "list", description = "Client users and what they may do.")
     static final class ListAll extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             print(client.get(PATH), USER);
         }
     }
@@ -111,7 +111,7 @@ public final class ClientUserCommand extends CommandGroup {
         private @Nullable Path keys;
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             Map<String, Object> body = rights.body();
             body.put("accessKey", accessKey);
             if (keys != null) {
@@ -151,7 +151,7 @@ public final class ClientUserCommand extends CommandGroup {
         @Mixin private Rights rights = new Rights();
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             printOne(client.post(path(accessKey), rights.body()), USER);
         }
     }
@@ -166,7 +166,7 @@ public final class ClientUserCommand extends CommandGroup {
         private boolean isDryRun;
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             if (isDryRun) {
                 ArrayNode using = JsonNodeFactory.instance.arrayNode();
                 for (JsonNode seen : client.get(CONTROL).path("clients")) {
@@ -202,7 +202,7 @@ public final class ClientUserCommand extends CommandGroup {
         private @Nullable Wanted wanted;
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             JsonNode now =
                     wanted == null
                             ? client.get(CONTROL)

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Table;
 
@@ -41,7 +41,7 @@ public final class ConfigCommand extends CommandGroup {
             })
     static final class Show extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             JsonNode state = client.get(PATH);
             if (isJson()) {
                 print(state);
@@ -92,7 +92,7 @@ public final class ConfigCommand extends CommandGroup {
                 })
         private @Nullable Long seen;
 
-        final void make(ConsoleClient client, String path, Map<String, ?> what) {
+        final void make(ApiClient client, String path, Map<String, ?> what) {
             Map<String, Object> body = new HashMap<>(what);
             if (isDryRun) {
                 body.put("preview", true);
@@ -130,7 +130,7 @@ public final class ConfigCommand extends CommandGroup {
         private Map<String, String> values = Map.of();
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             make(client, PATH, Map.of("changes", new TreeMap<>(values)));
         }
     }
@@ -142,7 +142,7 @@ public final class ConfigCommand extends CommandGroup {
         private long revision;
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             make(client, PATH + "/roll-back", Map.of("to", revision));
         }
     }
@@ -150,7 +150,7 @@ public final class ConfigCommand extends CommandGroup {
     @Command(name = "history", description = "The revisions that are kept, newest first.")
     static final class History extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             JsonNode history = client.get(PATH + "/history");
             print(isJson() ? history : lines(history), "revision", "time", "author", "changes");
         }

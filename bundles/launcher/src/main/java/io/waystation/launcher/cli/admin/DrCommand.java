@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.home.StartException;
 
@@ -29,12 +29,12 @@ public final class DrCommand extends CommandGroup {
             description = "Shows each group's primary, link state and lag (-1: unknown).")
     static final class Status extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             printStatus(this, client);
         }
     }
 
-    private static void printStatus(ConsoleCommand command, ConsoleClient client) {
+    private static void printStatus(ConsoleCommand command, ApiClient client) {
         command.print(
                 client.get("/dr"),
                 "group",
@@ -55,7 +55,7 @@ public final class DrCommand extends CommandGroup {
                 description = "Confirms the change; without it, only the status is shown.")
         private boolean isConfirmed;
 
-        final void requireConfirmation(ConsoleClient client, String consequence) {
+        final void requireConfirmation(ApiClient client, String consequence) {
             if (!isConfirmed) {
                 printStatus(this, client);
                 throw new StartException(
@@ -79,7 +79,7 @@ public final class DrCommand extends CommandGroup {
                 description = "One broker group instead of all.")
         private String group = "";
 
-        final void move(ConsoleClient client, String path, String consequence) {
+        final void move(ApiClient client, String path, String consequence) {
             requireConfirmation(client, consequence);
             JsonNode report = client.post(path, Map.of("to", site, "group", group));
             print(report, "group", "primary", "epoch", "changed", "position");
@@ -98,7 +98,7 @@ public final class DrCommand extends CommandGroup {
                     "Moves the primary role to the other site without loss, and reverses the link.")
     static final class Switchover extends Move {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             move(
                     client,
                     "/dr/switchover",
@@ -109,7 +109,7 @@ public final class DrCommand extends CommandGroup {
     @Command(name = "failover", description = "Promotes the mirror after the primary site is lost.")
     static final class Failover extends Move {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             move(
                     client,
                     "/dr/failover",
@@ -139,7 +139,7 @@ public final class DrCommand extends CommandGroup {
         private String group = "";
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             requireConfirmation(
                     client, "The mirror cannot take over until the snapshot is installed.");
             JsonNode unused = client.post("/dr/reseed", Map.of("site", site, "group", group));

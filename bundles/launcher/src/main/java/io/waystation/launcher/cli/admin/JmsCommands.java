@@ -2,8 +2,8 @@ package io.waystation.launcher.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 
 import picocli.CommandLine.Command;
@@ -33,7 +33,7 @@ public final class JmsCommands extends CommandGroup {
     private static final String QUEUES = "/jms/queues";
 
     private static String path(String collection, String name, String action) {
-        return collection + "/-" + action + "?name=" + ConsoleClient.encoded(name);
+        return collection + "/-" + action + "?name=" + ApiClient.encoded(name);
     }
 
     /** Chooses between queues and topics. */
@@ -72,7 +72,7 @@ public final class JmsCommands extends CommandGroup {
         @Mixin Kind kind = new Kind();
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             print(
                     client.get(kind.collection()),
                     "name",
@@ -97,7 +97,7 @@ public final class JmsCommands extends CommandGroup {
         private Map<String, String> settings = Map.of();
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             printOne(
                     client.put(path(kind.collection(), name, ""), settings),
                     "name",
@@ -115,7 +115,7 @@ public final class JmsCommands extends CommandGroup {
         @Mixin Confirmation confirmation = new Confirmation();
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             client.delete(path(kind.collection(), name, ""));
         }
     }
@@ -126,14 +126,14 @@ public final class JmsCommands extends CommandGroup {
         private long cursor;
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             JsonNode page =
                     client.get(
                             path(QUEUES, name, "/messages")
                                     + "&cursor="
                                     + cursor
                                     + "&selector="
-                                    + ConsoleClient.encoded(selector));
+                                    + ApiClient.encoded(selector));
             print(page.path("messages"), "id", "destination", "priority", "bodyBytes", "preview");
             if (!page.path("next").asText().isEmpty()) {
                 err().println("Next page: --cursor " + page.path("next").asText());
@@ -148,7 +148,7 @@ public final class JmsCommands extends CommandGroup {
         @Mixin Confirmation confirmation = new Confirmation();
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             printOne(
                     client.post(
                             path(kind.collection(), name, "/purge"), Map.of("selector", selector)),
@@ -162,7 +162,7 @@ public final class JmsCommands extends CommandGroup {
         private String target = "";
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             printOne(
                     client.post(
                             path(QUEUES, name, "/move"),
@@ -174,7 +174,7 @@ public final class JmsCommands extends CommandGroup {
     @Command(name = "retry", description = "Returns dead letters to where their delivery failed.")
     static final class Retry extends OnMessages {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             printOne(
                     client.post(path(QUEUES, name, "/retry"), Map.of("selector", selector)),
                     "messages");
@@ -184,7 +184,7 @@ public final class JmsCommands extends CommandGroup {
     @Command(name = "subscriptions", description = "Lists the subscriptions to JMS topics.")
     static final class Subscriptions extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             print(
                     client.get("/jms/subscriptions"),
                     "id",
@@ -206,7 +206,7 @@ public final class JmsCommands extends CommandGroup {
         @Mixin Confirmation confirmation = new Confirmation();
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             client.delete("/jms/subscriptions/" + id);
         }
     }
@@ -214,7 +214,7 @@ public final class JmsCommands extends CommandGroup {
     @Command(name = "transactions", description = "Lists the XA branches in doubt.")
     static final class Transactions extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             print(
                     client.get("/jms/transactions"),
                     "xid",
@@ -248,7 +248,7 @@ public final class JmsCommands extends CommandGroup {
         @Mixin Confirmation confirmation = new Confirmation();
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             client.post(path("/jms/transactions", xid, "/" + decision), Map.of());
         }
     }

@@ -2,8 +2,8 @@ package io.waystation.launcher.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.home.StartException;
 
@@ -30,7 +30,7 @@ public final class NodeCommand extends CommandGroup {
     @Command(name = "list", description = "The nodes of the cluster.")
     static final class List extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             print(
                     client.get("/nodes"),
                     "id",
@@ -60,9 +60,9 @@ public final class NodeCommand extends CommandGroup {
         private String node = "";
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             JsonNode done =
-                    client.post("/nodes/" + ConsoleClient.encoded(node) + "/hand-over", Map.of());
+                    client.post("/nodes/" + ApiClient.encoded(node) + "/hand-over", Map.of());
             printHandOvers(this, done);
         }
     }
@@ -93,8 +93,8 @@ public final class NodeCommand extends CommandGroup {
         private boolean isDryRun;
 
         @Override
-        public void run(ConsoleClient client) {
-            String path = "/nodes/" + ConsoleClient.encoded(node) + "/drain";
+        public void run(ApiClient client) {
+            String path = "/nodes/" + ApiClient.encoded(node) + "/drain";
             printHandOvers(this, isDryRun ? client.get(path) : client.post(path, Map.of()));
         }
     }
@@ -111,7 +111,7 @@ public final class NodeCommand extends CommandGroup {
         private boolean isDryRun;
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             String path = "/balance";
             printHandOvers(this, isDryRun ? client.get(path) : client.post(path, Map.of()));
         }
@@ -129,9 +129,9 @@ public final class NodeCommand extends CommandGroup {
         private String node = "";
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             print(
-                    client.post("/nodes/" + ConsoleClient.encoded(node) + "/undrain", Map.of()),
+                    client.post("/nodes/" + ApiClient.encoded(node) + "/undrain", Map.of()),
                     "id",
                     "drained");
         }
@@ -145,7 +145,7 @@ public final class NodeCommand extends CommandGroup {
             })
     static final class Invite extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             JsonNode response = client.post("/invitations", Map.of());
             out().println(isJson() ? response : response.path("invitation").asText());
             out().flush();

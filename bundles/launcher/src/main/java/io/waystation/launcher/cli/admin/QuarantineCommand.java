@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.home.StartException;
 import io.waystation.spi.file.DurableFiles;
@@ -41,7 +41,7 @@ public final class QuarantineCommand extends CommandGroup {
     private static final String NEXT = "next";
 
     private static String path(String id) {
-        return PATH + "/" + ConsoleClient.encoded(id);
+        return PATH + "/" + ApiClient.encoded(id);
     }
 
     @Command(name = "list", description = "What all groups of the node keep.")
@@ -60,7 +60,7 @@ public final class QuarantineCommand extends CommandGroup {
         };
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             print(client.get(PATH), COLUMNS);
         }
     }
@@ -92,7 +92,7 @@ public final class QuarantineCommand extends CommandGroup {
         private Path out = Path.of("");
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             try {
                 refuseUnlessEmpty();
                 Path whole = out.resolve(FILE);
@@ -128,7 +128,7 @@ public final class QuarantineCommand extends CommandGroup {
             }
         }
 
-        private JsonNode ask(ConsoleClient client, long from) {
+        private JsonNode ask(ApiClient client, long from) {
             return client.get(path(id()) + "/messages?from=" + from);
         }
 
@@ -163,7 +163,7 @@ public final class QuarantineCommand extends CommandGroup {
         private boolean isDryRun;
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             Map<List<String>, Long> counts = new LinkedHashMap<>();
             long from = 0;
             while (from >= 0) {
@@ -197,7 +197,7 @@ public final class QuarantineCommand extends CommandGroup {
         private boolean yes;
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             client.delete(path(id()));
         }
     }

@@ -2,7 +2,8 @@ package io.waystation.launcher.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.drill.api.ApiClient;
+import io.waystation.drill.api.ApiException;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.home.StartException;
 
@@ -22,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
         })
 final class RestartCommand extends ConsoleCommand {
 
-    private static final long LOOK_AGAIN_NS = 300_000_000;
+    private static final long POLL_INTERVAL_NS = 300_000_000;
 
     @Parameters(paramLabel = "NODE")
     private String node = "";
@@ -31,8 +32,8 @@ final class RestartCommand extends ConsoleCommand {
     private boolean isDryRun;
 
     @Override
-    public void run(ConsoleClient client) {
-        String path = "/nodes/" + ConsoleClient.encoded(node) + "/restart";
+    public void run(ApiClient client) {
+        String path = "/nodes/" + ApiClient.encoded(node) + "/restart";
         print(client.get(path), "group", "outcome", "next");
         if (!isDryRun) {
             long before = self(client).path("startedMs").asLong();
@@ -41,34 +42,34 @@ final class RestartCommand extends ConsoleCommand {
         }
     }
 
-    private void awaitReturn(ConsoleClient asked, long before) {
+    private void awaitReturn(ApiClient asked, long before) {
         long startNs = System.nanoTime();
-        ConsoleClient client = asked;
+        ApiClient client = asked;
         boolean isBack = false;
         while (!isBack) {
             if (System.nanoTime() - startNs > limit().toNanos()) {
                 throw new StartException(
                         "Node %s is not back after %s s".formatted(node, limit().toSeconds()));
             }
-            LockSupport.parkNanos(LOOK_AGAIN_NS);
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
             try {
                 isBack = isBack(client, before);
-            } catch (StartException noAnswer) {
+            } catch (StartException | ApiException noAnswer) {
                 client = again(client);
             }
         }
     }
 
     /** The node that is asked can be the one that restarts; sessions end with it. */
-    private ConsoleClient again(ConsoleClient client) {
+    private ApiClient again(ApiClient client) {
         try {
             return connect();
-        } catch (IOException | StartException notYet) {
+        } catch (IOException | StartException | ApiException notYet) {
             return client;
         }
     }
 
-    private boolean isBack(ConsoleClient client, long before) {
+    private boolean isBack(ApiClient client, long before) {
         JsonNode self = self(client);
         if (self.path("startedMs").asLong() == before
                 || self.path("state").asText().equals("SILENT")) {
@@ -92,7 +93,7 @@ final class RestartCommand extends ConsoleCommand {
         return false;
     }
 
-    private JsonNode self(ConsoleClient client) {
+    private JsonNode self(ApiClient client) {
         for (JsonNode each : client.get("/nodes")) {
             if (each.path("id").asText().equals(node)) {
                 return each;

@@ -1,8 +1,7 @@
 package io.waystation.launcher.cli.admin;
 
-import io.waystation.launcher.Main;
 import io.waystation.launcher.cli.BackupTable;
-import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.cli.SettingOptions;
 import io.waystation.launcher.cli.Table;
 import io.waystation.launcher.config.Settings;
@@ -13,6 +12,7 @@ import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.Restore;
+import io.waystation.launcher.node.StoredBackups;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.store.lmdb.backup.Backup;
 
@@ -59,13 +59,12 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Installation installation = Installation.find();
-        Main main = spec == null ? null : (Main) spec.root().userObject();
-        Home home = Commands.main(main).home(installation);
-        List<Backup> backups = BackupTable.read(folder);
+        Home home = GlobalOptions.of(spec).home();
+        List<Backup> backups = StoredBackups.read(folder);
         Restore restore = new Restore(home, Settings.load(home.settings(), settings.overrides()));
         if (isDryRun) {
             show(backups, restore);
-            return ExitCode.STOPPED;
+            return ExitCode.OK;
         }
         home.create(installation);
         try (NodeLock unused =
@@ -83,7 +82,7 @@ final class RestoreCommand implements Callable<Integer> {
                 System.err.println("Restored " + restore.target(backup));
             }
         }
-        return ExitCode.STOPPED;
+        return ExitCode.OK;
     }
 
     /** Says what is restored to where, or throws why it cannot be. */
@@ -97,7 +96,7 @@ final class RestoreCommand implements Callable<Integer> {
                                 + " holds data. Nothing was done: --replace deletes it, --dry-run"
                                 + " says what would happen");
             }
-            BackupTable.add(table, backup, BackupTable.verify(backup), restore.target(backup));
+            BackupTable.add(table, backup, StoredBackups.verify(backup), restore.target(backup));
         }
         System.out.print(json ? table.json() : table.text());
         for (Backup backup : backups) {

@@ -2,8 +2,8 @@ package io.waystation.launcher.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 
 import picocli.CommandLine.ArgGroup;
@@ -28,7 +28,7 @@ public final class RetentionCommand extends CommandGroup {
     };
 
     private static String path(String group) {
-        return "/broker-groups/" + ConsoleClient.encoded(group) + "/retention";
+        return "/broker-groups/" + ApiClient.encoded(group) + "/retention";
     }
 
     @Command(
@@ -39,7 +39,7 @@ public final class RetentionCommand extends CommandGroup {
         private String group = "";
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             printOne(client.get(path(group)), COLUMNS);
         }
     }
@@ -67,7 +67,7 @@ public final class RetentionCommand extends CommandGroup {
         private Consent consent = new Consent();
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             JsonNode preview = client.get(path(group));
             if (consent.yes) {
                 long position = preview.path("releasePosition").asLong();
@@ -94,7 +94,7 @@ public final class RetentionCommand extends CommandGroup {
         private Consent consent = new Consent();
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             if (consent.yes) {
                 printOne(client.post(path(group) + "/resume", Map.of()), COLUMNS);
             } else {

@@ -2,8 +2,8 @@ package io.waystation.launcher.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 
 import picocli.CommandLine.Command;
@@ -27,7 +27,7 @@ public final class TokenCommand extends CommandGroup {
     @Command(name = "list", description = "Lists the tokens.")
     static final class ListTokens extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             print(client.get("/tokens"), "name", "role", "createdBy");
         }
     }
@@ -44,7 +44,7 @@ public final class TokenCommand extends CommandGroup {
         private String role = "viewer";
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             JsonNode created = client.post("/tokens", Map.of("name", name, "role", role));
             out().println(isJson() ? created : created.path("token").asText());
             out().flush();
@@ -57,8 +57,8 @@ public final class TokenCommand extends CommandGroup {
         private String name = "";
 
         @Override
-        public void run(ConsoleClient client) {
-            client.delete("/tokens/" + ConsoleClient.encoded(name));
+        public void run(ApiClient client) {
+            client.delete("/tokens/" + ApiClient.encoded(name));
         }
     }
 }

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
 import io.waystation.client.Waystation;
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.ClusterCommand;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Table;
 import io.waystation.launcher.home.StartException;
@@ -130,8 +130,8 @@ public final class TopicCommand extends CommandGroup {
         private boolean off;
 
         @Override
-        public void run(ConsoleClient client) {
-            String path = "/topics/" + ConsoleClient.encoded(topic) + "/local-first";
+        public void run(ApiClient client) {
+            String path = "/topics/" + ApiClient.encoded(topic) + "/local-first";
             printOne(client.post(path, Map.of("on", !off)), "name", "localFirst");
         }
     }
@@ -169,8 +169,8 @@ public final class TopicCommand extends CommandGroup {
         private boolean isDryRun;
 
         @Override
-        public void run(ConsoleClient client) {
-            String query = "?groups=" + ConsoleClient.encoded(String.join(",", groups));
+        public void run(ApiClient client) {
+            String query = "?groups=" + ApiClient.encoded(String.join(",", groups));
             String topic = which.topic;
             if (isDryRun) {
                 show(client.get((topic == null ? "" : path(topic)) + "/spread" + query));
@@ -195,7 +195,7 @@ public final class TopicCommand extends CommandGroup {
         }
 
         private static String path(String topic) {
-            return "/topics/" + ConsoleClient.encoded(topic);
+            return "/topics/" + ApiClient.encoded(topic);
         }
 
         private void show(JsonNode moves) {

@@ -2,8 +2,8 @@ package io.waystation.launcher.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.home.StartException;
 
@@ -26,7 +26,7 @@ public final class UpgradeCommand extends CommandGroup {
             description = "Shows the active and the highest supported feature level of each node.")
     static final class Status extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             show(this, client.get("/cluster"));
         }
     }
@@ -52,7 +52,7 @@ public final class UpgradeCommand extends CommandGroup {
         private boolean isDryRun;
 
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             if (!isDryRun) {
                 show(
                         this,
@@ -63,8 +63,7 @@ public final class UpgradeCommand extends CommandGroup {
             }
             JsonNode status =
                     client.get(
-                            "/cluster?ignoreNodes="
-                                    + ConsoleClient.encoded(String.join(",", ignored)));
+                            "/cluster?ignoreNodes=" + ApiClient.encoded(String.join(",", ignored)));
             show(this, status);
             List<String> blockers = new ArrayList<>();
             status.path("blockers").forEach(blocker -> blockers.add(blocker.asText()));

@@ -2,8 +2,8 @@ package io.waystation.launcher.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 
 import picocli.CommandLine.Command;
@@ -29,7 +29,7 @@ public final class VoterCommand extends CommandGroup {
     @Command(name = "list", description = "Nodes that vote, and those that shall.")
     static final class ListAll extends ConsoleCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             printVoters(this, client.get(PATH));
         }
     }
@@ -47,7 +47,7 @@ public final class VoterCommand extends CommandGroup {
             })
     static final class Add extends ChangeCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             change(client, "add");
         }
     }
@@ -60,7 +60,7 @@ public final class VoterCommand extends CommandGroup {
             })
     static final class Remove extends ChangeCommand {
         @Override
-        public void run(ConsoleClient client) {
+        public void run(ApiClient client) {
             change(client, "remove");
         }
     }
@@ -74,8 +74,8 @@ public final class VoterCommand extends CommandGroup {
         @Option(names = "--dry-run", description = "Only says what it would mean.")
         private boolean isDryRun;
 
-        final void change(ConsoleClient client, String what) {
-            String path = PATH + "/" + ConsoleClient.encoded(String.join(",", nodes)) + "/" + what;
+        final void change(ApiClient client, String what) {
+            String path = PATH + "/" + ApiClient.encoded(String.join(",", nodes)) + "/" + what;
             if (isDryRun) {
                 printOne(client.get(path), "voters", "mayFail", "effect", "obstacle");
             } else {

@@ -74,7 +74,7 @@ public final class LocalClusterCommand extends CommandGroup {
             } catch (IllegalArgumentException e) {
                 throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()));
             }
-            return ExitCode.STOPPED;
+            return ExitCode.OK;
         }
 
         final Path folder() {

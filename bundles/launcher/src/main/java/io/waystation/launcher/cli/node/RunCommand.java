@@ -1,7 +1,6 @@
 package io.waystation.launcher.cli.node;
 
-import io.waystation.launcher.Main;
-import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.cli.SettingOptions;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Installation;
@@ -11,11 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 
 @Command(
@@ -26,24 +23,14 @@ import java.util.concurrent.Callable;
         })
 public final class RunCommand implements Callable<Integer> {
 
-    @ParentCommand private @Nullable Main main;
+    @Spec private @Nullable CommandSpec spec;
 
     @Mixin private SettingOptions settings = new SettingOptions();
-
-    /** What runs a node like that. */
-    public static List<String> line(
-            Installation installation, Home home, Map<String, String> overrides) {
-        List<String> line = new ArrayList<>();
-        line.add(installation.script().toString());
-        line.addAll(List.of("run", "--home", home.root().toString()));
-        overrides.forEach((key, value) -> line.addAll(List.of("-D", key + "=" + value)));
-        return line;
-    }
 
     @Override
     public Integer call() throws Exception {
         Installation installation = Installation.find();
-        Home home = Commands.main(main).home(installation);
+        Home home = GlobalOptions.of(spec).home();
         return Node.run(installation, home, settings.overrides(), System.out);
     }
 }

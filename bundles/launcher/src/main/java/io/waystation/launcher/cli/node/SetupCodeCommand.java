@@ -1,14 +1,13 @@
 package io.waystation.launcher.cli.node;
 
-import io.waystation.launcher.Main;
-import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.home.ExitCode;
-import io.waystation.launcher.home.Installation;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -26,19 +25,14 @@ public final class SetupCodeCommand implements Callable<Integer> {
     /** Which the console makes, for the node's user alone. */
     public static final String FILE_NAME = "setup-code";
 
-    @ParentCommand private @Nullable Main main;
+    @Spec private @Nullable CommandSpec spec;
 
     @Override
     public Integer call() throws Exception {
-        Path file =
-                Commands.main(main)
-                        .home(Installation.find())
-                        .requireAccess()
-                        .data()
-                        .resolve(FILE_NAME);
+        Path file = GlobalOptions.of(spec).home().requireAccess().data().resolve(FILE_NAME);
         try {
             System.out.println(Files.readString(file).strip());
-            return ExitCode.STOPPED;
+            return ExitCode.OK;
         } catch (NoSuchFileException e) {
             System.err.println(
                     "There is no code in "

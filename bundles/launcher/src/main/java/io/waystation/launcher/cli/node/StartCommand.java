@@ -1,7 +1,7 @@
 package io.waystation.launcher.cli.node;
 
-import io.waystation.launcher.Main;
 import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.cli.SettingOptions;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ public final class StartCommand implements Callable<Integer> {
 
     private static final int LINES_SHOWN_MAX = 30;
 
-    @ParentCommand private @Nullable Main main;
+    @Spec private @Nullable CommandSpec spec;
 
     @Mixin private SettingOptions settings = new SettingOptions();
 
@@ -58,7 +59,7 @@ public final class StartCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Installation installation = Installation.find();
-        Home home = Commands.main(main).home(installation);
+        Home home = GlobalOptions.of(spec).home();
         if (NodeLock.isTaken(home)) {
             throw Node.alreadyRunning(home);
         }
@@ -78,7 +79,7 @@ public final class StartCommand implements Callable<Integer> {
         if (Files.isExecutable(SETSID)) {
             command.add(SETSID.toString());
         }
-        command.addAll(RunCommand.line(installation, home, settings.overrides()));
+        command.addAll(installation.runCommand(home, settings.overrides()));
         return command;
     }
 
@@ -89,13 +90,13 @@ public final class StartCommand implements Callable<Integer> {
             List<String> lines = outputOf(home);
             if (lines.stream().anyMatch(line -> line.startsWith(ReadyLine.WORD))) {
                 lines.stream().filter(StartCommand::isForTheOperator).forEach(System.out::println);
-                return ExitCode.STOPPED;
+                return ExitCode.OK;
             }
             if (ended) {
                 show(outputOf(home));
-                return node.exitValue() == ExitCode.STOPPED ? ExitCode.FAILED : node.exitValue();
+                return node.exitValue() == ExitCode.OK ? ExitCode.FAILED : node.exitValue();
             }
-            LockSupport.parkNanos(Commands.LOOK_AGAIN_NS);
+            LockSupport.parkNanos(Commands.POLL_INTERVAL_NS);
         }
         show(outputOf(home));
         throw new StartException(

@@ -1,20 +1,19 @@
 package io.waystation.launcher.cli.node;
 
-import io.waystation.launcher.Main;
-import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.cli.Json;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
-import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.NodeLock;
-import io.waystation.launcher.home.NodeState;
 import io.waystation.launcher.node.HealthFile;
+import io.waystation.launcher.node.NodeState;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -33,14 +32,14 @@ import java.util.concurrent.Callable;
         })
 public final class StatusCommand implements Callable<Integer> {
 
-    @ParentCommand private @Nullable Main main;
+    @Spec private @Nullable CommandSpec spec;
 
     @Option(names = "--json", description = "One JSON object instead of a table.")
     private boolean json;
 
     @Override
     public Integer call() throws Exception {
-        Home home = Commands.main(main).home(Installation.find()).requireAccess();
+        Home home = GlobalOptions.of(spec).home().requireAccess();
         boolean running = NodeLock.isTaken(home);
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("running", running);
@@ -60,7 +59,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
         facts.put("home", home.root().toString());
         System.out.println(json ? Json.of(facts) : table(facts));
-        return running ? ExitCode.STOPPED : ExitCode.FAILED;
+        return running ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private static void describe(NodeState state, Map<String, Object> facts) {

@@ -1,19 +1,19 @@
 package io.waystation.launcher.cli.node;
 
-import io.waystation.launcher.Main;
 import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
-import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.NodeLock;
-import io.waystation.launcher.home.NodeState;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.node.NodeState;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -27,7 +27,7 @@ import java.util.concurrent.locks.LockSupport;
         })
 public final class StopCommand implements Callable<Integer> {
 
-    @ParentCommand private @Nullable Main main;
+    @Spec private @Nullable CommandSpec spec;
 
     @Option(
             names = "--timeout",
@@ -38,10 +38,10 @@ public final class StopCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Home home = Commands.main(main).home(Installation.find()).requireAccess();
+        Home home = GlobalOptions.of(spec).home().requireAccess();
         if (!NodeLock.isTaken(home)) {
             System.out.println("No node runs on " + home.root());
-            return ExitCode.STOPPED;
+            return ExitCode.OK;
         }
         long endNs = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
         ProcessHandle node =
@@ -67,9 +67,9 @@ public final class StopCommand implements Callable<Integer> {
                                 + " s; its log says what it waits for: "
                                 + home.log().resolve("waystation.log"));
             }
-            LockSupport.parkNanos(Commands.LOOK_AGAIN_NS);
+            LockSupport.parkNanos(Commands.POLL_INTERVAL_NS);
         }
         System.out.println("Stopped (pid " + node.pid() + ")");
-        return ExitCode.STOPPED;
+        return ExitCode.OK;
     }
 }

@@ -2,16 +2,16 @@ package io.waystation.launcher.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.launcher.cli.ConsoleClient;
-import io.waystation.launcher.config.Setting;
-import io.waystation.launcher.config.SettingValues;
-import io.waystation.launcher.config.Settings;
-import io.waystation.launcher.config.SettingsCatalogue;
+import io.waystation.drill.api.ApiClient;
+import io.waystation.drill.api.ApiException;
+import io.waystation.launcher.cli.LocalApi;
 import io.waystation.launcher.config.SettingsFile;
-import io.waystation.launcher.config.ValueType;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.SettingText;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -62,19 +62,19 @@ final class SupportBundle {
 
     void write() throws IOException {
         // First, because it finds the secrets to remove from everything else.
-        add("etc/" + Settings.FILE_NAME, this::settings);
+        add("etc/" + Home.SETTINGS_FILE, this::settings);
         add("system.txt", this::system);
         for (String file : FILES) {
             add(file, () -> ASSIGNED_SECRET.matcher(tail(file)).replaceAll("$1***"));
         }
-        try (ConsoleClient client = ConsoleClient.local(home, TIMEOUT)) {
+        try (ApiClient client = LocalApi.connect(home, TIMEOUT)) {
             for (String route : ROUTES) {
                 add(route + ".json", () -> client.get("/" + route).toPrettyString());
             }
             for (Map.Entry<String, JsonNode> part : client.get("/diagnostics").properties()) {
                 add(part.getKey() + ".txt", part.getValue()::asText);
             }
-        } catch (StartException e) {
+        } catch (StartException | ApiException e) {
             omissions.add("Live status: " + e.getMessage());
         }
         add("omitted.txt", () -> String.join("\n", omissions));
@@ -87,20 +87,14 @@ final class SupportBundle {
         StringBuilder text = new StringBuilder();
         for (SettingsFile.Entry entry : content.entries()) {
             try {
-                Setting setting =
-                        SettingsCatalogue.find(entry.key())
-                                .orElseThrow(IllegalArgumentException::new);
-                Object parsed = SettingValues.parse(setting, entry.value());
-                String value =
-                        parsed instanceof String[] list
-                                ? String.join(",", list)
-                                : parsed.toString();
-                if (setting.type() instanceof ValueType.Secret && !value.isEmpty()) {
+                Setting setting = SettingsCatalog.get(entry.key());
+                String value = SettingText.format(setting.parse(entry.value()));
+                if (setting.type().isSecret() && !value.isEmpty()) {
                     secrets.add(value);
                 }
                 text.append(entry.key()).append(" = ").append(value).append('\n');
             } catch (IllegalArgumentException e) {
-                omissions.add(entry.source() + ": invalid setting");
+                omissions.add(entry.source() + ": invalid setting, or one of a plugin");
             }
         }
         return text.toString();
@@ -139,7 +133,7 @@ final class SupportBundle {
         } catch (IOException e) {
             omissions.add(FileErrors.describe(e));
             return;
-        } catch (StartException e) {
+        } catch (StartException | ApiException e) {
             omissions.add(name + ": " + e.getMessage());
             return;
         }

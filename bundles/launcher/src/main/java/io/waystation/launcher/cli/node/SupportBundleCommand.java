@@ -1,10 +1,8 @@
 package io.waystation.launcher.cli.node;
 
-import io.waystation.launcher.Main;
-import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
-import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.Logging;
 
 import org.jspecify.annotations.Nullable;
@@ -12,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
@@ -32,7 +29,7 @@ import java.util.zip.ZipOutputStream;
             "Also works while the node is down."
         })
 public final class SupportBundleCommand implements Callable<Integer> {
-    @ParentCommand private @Nullable Main main;
+
     @Spec private @Nullable CommandSpec spec;
 
     @Option(
@@ -44,7 +41,7 @@ public final class SupportBundleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Logging.mute();
-        Home home = Commands.main(main).home(Installation.find()).requireAccess();
+        Home home = GlobalOptions.of(spec).home().requireAccess();
         var ownerOnly =
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
         Path file =
@@ -57,6 +54,6 @@ public final class SupportBundleCommand implements Callable<Integer> {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         out.println(file);
         out.flush();
-        return ExitCode.STOPPED;
+        return ExitCode.OK;
     }
 }

@@ -14,7 +14,7 @@ public final class VersionCommand implements Callable<Integer>, IVersionProvider
     @Override
     public Integer call() {
         System.out.println(getVersion()[0]);
-        return ExitCode.STOPPED;
+        return ExitCode.OK;
     }
 
     @Override

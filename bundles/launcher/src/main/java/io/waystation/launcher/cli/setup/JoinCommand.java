@@ -1,17 +1,16 @@
 package io.waystation.launcher.cli.setup;
 
-import io.waystation.launcher.Main;
-import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ExitCode;
-import io.waystation.launcher.home.Installation;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +26,7 @@ import java.util.concurrent.Callable;
             "Messages that it has stored so far are moved to data/groups/GROUP.left."
         })
 public final class JoinCommand implements Callable<Integer> {
-    @ParentCommand private @Nullable Main main;
+    @Spec private @Nullable CommandSpec spec;
 
     @Parameters(
             paramLabel = "INVITATION",
@@ -74,8 +73,7 @@ public final class JoinCommand implements Callable<Integer> {
         }
         SetupAnswers answers =
                 SetupAnswers.of(new SettingsFile.Content(entries, List.of()), Map.of());
-        new UnattendedSetup(Commands.main(main).home(Installation.find()), timeoutSeconds)
-                .run(answers);
-        return ExitCode.STOPPED;
+        new UnattendedSetup(GlobalOptions.of(spec).home(), timeoutSeconds).run(answers);
+        return ExitCode.OK;
     }
 }

@@ -1,10 +1,10 @@
 package io.waystation.launcher.cli.setup;
 
-import io.waystation.launcher.config.Setting;
-import io.waystation.launcher.config.SettingValues;
-import io.waystation.launcher.config.SettingsCatalogue;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ConfigurationException;
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.SettingText;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -81,13 +81,13 @@ record SetupAnswers(Map<String, String> values) {
         String text =
                 entry.key().equals(ADMIN_PASSWORD)
                         ? entry.value()
-                        : SettingValues.bare(entry.value());
-        Setting setting = SettingsCatalogue.find(entry.key()).orElse(null);
+                        : SettingText.bare(entry.value());
+        Setting setting = SettingsCatalog.find(entry.key()).orElse(null);
         if (text.isEmpty()) {
             problems.add(subject + " is empty");
         } else if (setting != null) {
             try {
-                return SettingValues.parse(setting, text).toString();
+                return setting.parse(text).toString();
             } catch (IllegalArgumentException e) {
                 problems.add(subject + " must be " + setting.type().range());
             }

@@ -1,16 +1,15 @@
 package io.waystation.launcher.cli.setup;
 
-import io.waystation.launcher.Main;
-import io.waystation.launcher.cli.Commands;
+import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ExitCode;
-import io.waystation.launcher.home.Installation;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ import java.util.concurrent.Callable;
             "Each key is also read from the environment: node.id from WAYSTATION_NODE_ID."
         })
 public final class SetupCommand implements Callable<Integer> {
-    @ParentCommand private @Nullable Main main;
+    @Spec private @Nullable CommandSpec spec;
 
     @Option(
             names = "--file",
@@ -44,9 +43,8 @@ public final class SetupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         SetupAnswers answers = SetupAnswers.of(written(), System.getenv());
-        new UnattendedSetup(Commands.main(main).home(Installation.find()), timeoutSeconds)
-                .run(answers);
-        return ExitCode.STOPPED;
+        new UnattendedSetup(GlobalOptions.of(spec).home(), timeoutSeconds).run(answers);
+        return ExitCode.OK;
     }
 
     private SettingsFile.Content written() throws IOException {

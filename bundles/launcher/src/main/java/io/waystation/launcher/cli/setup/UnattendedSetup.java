@@ -2,15 +2,17 @@ package io.waystation.launcher.cli.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.drill.api.ApiClient;
+import io.waystation.drill.api.ApiException;
 import io.waystation.launcher.cli.Commands;
-import io.waystation.launcher.cli.ConsoleClient;
+import io.waystation.launcher.cli.LocalApi;
 import io.waystation.launcher.cli.node.SetupCodeCommand;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Logging;
 import io.waystation.launcher.home.NodeLock;
-import io.waystation.launcher.home.NodeState;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.node.NodeState;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +55,7 @@ final class UnattendedSetup {
         String node = awaitReady(null).node();
         FileTime readySince = Files.getLastModifiedTime(NodeState.file(home));
         Map<String, String> request = answers.nodeRequest();
-        try (ConsoleClient client = ConsoleClient.local(home, timeout)) {
+        try (ApiClient client = LocalApi.connect(home, timeout)) {
             JsonNode changes = preview(client, request);
             createAdministrator(client, answers.values());
             if (changes == null || changes.isEmpty()) {
@@ -67,10 +69,10 @@ final class UnattendedSetup {
                                     System.out.println(
                                             change.getKey() + " = " + change.getValue().asText()));
             JsonNode unused =
-                    client.post("/nodes/" + ConsoleClient.encoded(node) + "/restart", Map.of());
+                    client.post("/nodes/" + ApiClient.encoded(node) + "/restart", Map.of());
         }
         node = awaitReady(readySince).node();
-        try (ConsoleClient client = ConsoleClient.local(home, timeout)) {
+        try (ApiClient client = LocalApi.connect(home, timeout)) {
             String failure = client.get(PATH).path("failure").asText();
             if (!failure.isEmpty()) {
                 throw new StartException(
@@ -86,7 +88,7 @@ final class UnattendedSetup {
     /**
      * Returns the settings that would change; null for a cluster member that matches the request.
      */
-    private static @Nullable JsonNode preview(ConsoleClient client, Map<String, String> request) {
+    private static @Nullable JsonNode preview(ApiClient client, Map<String, String> request) {
         JsonNode now = client.get(PATH);
         boolean matches =
                 request.entrySet().stream()
@@ -106,7 +108,7 @@ final class UnattendedSetup {
         return client.post(PATH, body);
     }
 
-    private void createAdministrator(ConsoleClient client, Map<String, String> answers)
+    private void createAdministrator(ApiClient client, Map<String, String> answers)
             throws IOException {
         String password = answers.get(SetupAnswers.ADMIN_PASSWORD);
         if (password == null) {
@@ -126,7 +128,7 @@ final class UnattendedSetup {
     }
 
     /** A node without replicas is ready even if it cannot reach the cluster. */
-    private void awaitCluster(ConsoleClient client) {
+    private void awaitCluster(ApiClient client) {
         long startNs = System.nanoTime();
         while (!seesLeader(client)) {
             if (System.nanoTime() - startNs > timeout.toNanos()) {
@@ -138,10 +140,10 @@ final class UnattendedSetup {
         }
     }
 
-    private static boolean seesLeader(ConsoleClient client) {
+    private static boolean seesLeader(ApiClient client) {
         try {
             return client.get("/nodes").findValues("leader").stream().anyMatch(JsonNode::asBoolean);
-        } catch (StartException notYet) {
+        } catch (ApiException notYet) {
             return false;
         }
     }
@@ -164,7 +166,7 @@ final class UnattendedSetup {
                                 + "; see "
                                 + home.log().resolve("waystation.log"));
             }
-            LockSupport.parkNanos(Commands.LOOK_AGAIN_NS);
+            LockSupport.parkNanos(Commands.POLL_INTERVAL_NS);
         }
     }
 

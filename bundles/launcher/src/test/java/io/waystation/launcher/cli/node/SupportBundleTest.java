@@ -55,7 +55,7 @@ class SupportBundleTest {
         }
         assertFalse(all.toString().contains("HIDDEN"), all::toString);
         for (String expected :
-                List.of("node.id = n7", "-Xmx1g", "printed *** here", "No node runs")) {
+                List.of("node.id = n7", "-Xmx1g", "printed *** here", "No node is running")) {
             assertTrue(all.toString().contains(expected), expected);
         }
     }

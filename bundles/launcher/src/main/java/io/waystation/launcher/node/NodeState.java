@@ -1,6 +1,7 @@
-package io.waystation.launcher.home;
+package io.waystation.launcher.node;
 
 import io.waystation.launcher.config.SettingsFile;
+import io.waystation.launcher.home.Home;
 import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;

@@ -1,0 +1,207 @@
+package io.waystation.drill.api;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Supplier;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/** A session with a node's HTTP API. Every failure is an {@link ApiException}. Not thread-safe. */
+public final class ApiClient implements AutoCloseable {
+
+    /** In the data directory, readable only by the node's user. */
+    private static final String LOCAL_KEY = "local-key";
+
+    /** In the data directory of a node that uses a self-signed certificate. */
+    private static final String OWN_CERTIFICATE = "console-tls/certificate.pem";
+
+    private static final int OK_MAX = 299;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final HttpClient http;
+    private final String url;
+    private final Duration timeout;
+    private String token = "";
+
+    private ApiClient(String url, Duration timeout, HttpClient.Builder builder) {
+        this.url = validated(url.replaceAll("/+$", ""));
+        this.timeout = timeout;
+        http = builder.connectTimeout(timeout).build();
+    }
+
+    private static String validated(String url) {
+        try {
+            HttpRequest.Builder unused = HttpRequest.newBuilder(URI.create(url));
+            return url;
+        } catch (IllegalArgumentException e) {
+            throw new ApiException(
+                    "Invalid console address '" + url + "'; use a URL such as https://host:8180",
+                    e);
+        }
+    }
+
+    /**
+     * Signs in to a node on this machine with the key in its data directory.
+     *
+     * @param timeout for each request
+     */
+    public static ApiClient local(String url, Path dataDirectory, Duration timeout) {
+        Path own = dataDirectory.resolve(OWN_CERTIFICATE);
+        HttpClient.Builder builder = HttpClient.newBuilder();
+        if (Files.exists(own)) {
+            builder.sslContext(trusting(own));
+        }
+        ApiClient client = new ApiClient(url, timeout, builder);
+        return client.signIn(() -> Map.of("localKey", client.localKey(dataDirectory)));
+    }
+
+    private String localKey(Path dataDirectory) {
+        // A node replaces its key at each start, before it sends its first response.
+        HttpResponse<String> unused =
+                exchange(HttpRequest.newBuilder(URI.create(url + "/health/live")));
+        try {
+            return Files.readString(dataDirectory.resolve(LOCAL_KEY)).strip();
+        } catch (IOException e) {
+            throw new ApiException("Cannot read the node's key: " + e, e);
+        }
+    }
+
+    /**
+     * Signs in as a user.
+     *
+     * @param timeout for each request
+     */
+    public static ApiClient of(String url, String name, String password, Duration timeout) {
+        ApiClient client = new ApiClient(url, timeout, HttpClient.newBuilder());
+        return client.signIn(() -> Map.of("name", name, "password", password));
+    }
+
+    /** Uses a long-lived API token instead of signing in. */
+    public static ApiClient withToken(String url, String token, Duration timeout) {
+        ApiClient client = new ApiClient(url, timeout, HttpClient.newBuilder());
+        client.token = token.strip();
+        return client;
+    }
+
+    /** Also trusts Java's authorities: the node may have been given another certificate since. */
+    private static SSLContext trusting(Path certificate) {
+        Path authorities = Path.of(System.getProperty("java.home"), "lib/security/cacerts");
+        try (InputStream in = Files.newInputStream(certificate)) {
+            KeyStore store = KeyStore.getInstance(authorities.toFile(), (char[]) null);
+            store.setCertificateEntry(
+                    "node", CertificateFactory.getInstance("X.509").generateCertificate(in));
+            TrustManagerFactory factory =
+                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, factory.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new ApiException("The console's certificate cannot be read: " + e, e);
+        }
+    }
+
+    private ApiClient signIn(Supplier<Map<String, String>> credentials) {
+        try {
+            token = post("/session", credentials.get()).path("token").asText();
+            return this;
+        } catch (ApiException e) {
+            http.shutdownNow();
+            throw e;
+        }
+    }
+
+    /** Encodes a name for a path or a query. */
+    public static String encoded(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8);
+    }
+
+    public JsonNode get(String path) {
+        return send(request(path).GET());
+    }
+
+    public JsonNode post(String path, Map<String, ?> body) {
+        return sendJson("POST", path, body);
+    }
+
+    public JsonNode put(String path, Map<String, ?> body) {
+        return sendJson("PUT", path, body);
+    }
+
+    private JsonNode sendJson(String method, String path, Map<String, ?> body) {
+        try {
+            return send(
+                    request(path)
+                            .method(
+                                    method,
+                                    HttpRequest.BodyPublishers.ofString(
+                                            JSON.writeValueAsString(body))));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    public void delete(String path) {
+        JsonNode unused = send(request(path).DELETE());
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create(url + "/api/v1" + path))
+                .header("Authorization", "Bearer " + token);
+    }
+
+    private JsonNode send(HttpRequest.Builder request) {
+        HttpResponse<String> response = exchange(request);
+        String status = "HTTP " + response.statusCode() + " from " + url;
+        try {
+            JsonNode body = JSON.readTree(response.body());
+            if (response.statusCode() > OK_MAX) {
+                throw new ApiException(body.path("message").asText(status));
+            }
+            return body;
+        } catch (JsonProcessingException e) {
+            throw new ApiException(status + ": the response is not JSON", e);
+        }
+    }
+
+    private HttpResponse<String> exchange(HttpRequest.Builder request) {
+        try {
+            return http.send(
+                    request.timeout(timeout).build(), HttpResponse.BodyHandlers.ofString());
+        } catch (IOException e) {
+            throw new ApiException("The console at " + url + " does not respond: " + e, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ApiException("Interrupted", e);
+        }
+    }
+
+    /** Signs out. */
+    @Override
+    public void close() {
+        try {
+            delete("/session");
+        } catch (ApiException gone) {
+            // The session expires on its own.
+        }
+        http.close();
+    }
+}

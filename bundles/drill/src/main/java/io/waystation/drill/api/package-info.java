@@ -1,0 +1,5 @@
+/** The client of a node's HTTP API, shared by the command line and the drill. */
+@NullMarked
+package io.waystation.drill.api;
+
+import org.jspecify.annotations.NullMarked;

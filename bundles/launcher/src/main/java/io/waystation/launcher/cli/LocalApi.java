@@ -1,0 +1,41 @@
+package io.waystation.launcher.cli;
+
+import io.waystation.drill.api.ApiClient;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.NodeLock;
+import io.waystation.launcher.home.Role;
+import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.node.NodeState;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/** Connects to the HTTP API of the node that runs in a home directory. Stateless. */
+public final class LocalApi {
+
+    private LocalApi() {}
+
+    /**
+     * Signs in as the node's user.
+     *
+     * @param timeout for each request
+     * @throws StartException if the node is not running or has no API
+     */
+    public static ApiClient connect(Home home, Duration timeout) throws IOException {
+        if (!NodeLock.isTaken(home.requireAccess())) {
+            throw new StartException(
+                    "No node is running in "
+                            + home.root()
+                            + "; start it, or select a node with --console");
+        }
+        String url =
+                NodeState.read(home)
+                        .map(state -> state.roles().get(Role.CONSOLE.word()))
+                        .orElseThrow(
+                                () ->
+                                        new StartException(
+                                                "The node has no console or is not ready; select"
+                                                        + " another node with --console"));
+        return ApiClient.local(url, home.data(), timeout);
+    }
+}
