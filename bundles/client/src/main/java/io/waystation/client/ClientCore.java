@@ -64,7 +64,9 @@ final class ClientCore implements AutoCloseable {
                 new RemotingClient(
                         io,
                         membership.requests().on(RouteRequestHeader.CHANGED, this::routeChanged),
-                        new RemotingOptions().credentials(options.credentials()));
+                        new RemotingOptions()
+                                .credentials(options.credentials())
+                                .tls(options.tls()));
         int connectMs = options.connectTimeoutMs();
         Connections names = new Connections(client, connectMs, this::nameServerConnected);
         nameServers = new NameServers(options, names);

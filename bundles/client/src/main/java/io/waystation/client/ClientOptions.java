@@ -2,6 +2,7 @@ package io.waystation.client;
 
 import io.waystation.wire.Credentials;
 import io.waystation.wire.net.Addresses;
+import io.waystation.wire.net.TlsOptions;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ public final class ClientOptions {
     private int heartbeatMs = 30_000;
     private int ioThreads = 1;
     private int callbackThreads = 2;
+    private TlsOptions tls = TlsOptions.disabled();
     private Supplier<Optional<Credentials>> credentials = Optional::empty;
 
     private ClientOptions(List<String> nameServers) {
@@ -110,6 +112,18 @@ public final class ClientOptions {
     public ClientOptions credentials(Supplier<Optional<Credentials>> keys) {
         credentials = keys;
         return this;
+    }
+
+    /**
+     * TLS to name servers and brokers, such as {@code TlsOptions.trusting(caFile)}; default: none.
+     */
+    public ClientOptions tls(TlsOptions options) {
+        tls = options;
+        return this;
+    }
+
+    TlsOptions tls() {
+        return tls;
     }
 
     List<String> nameServers() {

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
+import javax.net.ssl.SSLException;
+
 /**
  * One connection per server, opened when first needed and again after it was lost; where none could
  * be opened just now, calls fail at once instead of waiting again. Methods: any thread, none
@@ -140,6 +142,11 @@ final class Connections {
         }
     }
 
+    private static String tlsProblem(@Nullable Throwable failure) {
+        Throwable cause = failure == null ? null : failure.getCause();
+        return cause instanceof SSLException ? ": " + cause.getMessage() : "";
+    }
+
     private Slot slot(String address) {
         Slot known = slots.get(address);
         return known == null ? slots.computeIfAbsent(address, Slot::new) : known;
@@ -202,7 +209,7 @@ final class Connections {
             return new WaystationException(
                     Failure.UNAVAILABLE,
                     WaystationException.NO_RESPONSE,
-                    "no connection to " + address,
+                    "no connection to " + address + tlsProblem(cause),
                     cause);
         }
 

@@ -2,6 +2,7 @@ package io.waystation.spi.transport;
 
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.tls.NodeTls;
 
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -38,5 +39,10 @@ public interface NodeTransport {
     /** Returns the active feature level and the id of this node's cluster. */
     default ClusterFeatures features() {
         return ClusterFeatures.latest();
+    }
+
+    /** Returns this node's TLS service. */
+    default NodeTls tls() {
+        return NodeTls.disabled();
     }
 }

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslHandler;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.FrameException;
 import io.waystation.wire.RemotingCommand;
@@ -63,7 +64,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     private @Nullable Outbox outbox;
     private volatile boolean closed;
     private boolean reading;
+    private boolean isFirstContact = true;
     private int pauses;
+    private boolean isPlaintext;
 
     Connection(
             Channel channel,
@@ -95,8 +98,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         reading = true;
+        isFirstContact = false;
         int length = in.readableBytes();
         try {
+            enforceTls();
             if (!closed) {
                 cutter.read(context.alloc(), in);
                 watchdog.received(length, cutter.partialBytes() > 0);
@@ -119,6 +124,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     public void channelReadComplete(ChannelHandlerContext context) {
         reading = false;
         flush();
+    }
+
+    void acceptedAsPlaintext() {
+        isPlaintext = true;
+    }
+
+    private void enforceTls() {
+        if (isPlaintext && options.tlsMode() == TlsMode.ENFORCING) {
+            reject("it is not TLS, and TLS is now enforced");
+        }
     }
 
     private void dispatch(RemotingCommand command) {
@@ -212,7 +227,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         if (batch != null) {
             batch.release();
         }
-        calls.failAll();
+        calls.failAll(
+                isFirstContact && channel.pipeline().get(SslHandler.class) == null
+                        ? "connection closed before any response (the server may require TLS)"
+                        : "connection closed");
         for (Runnable listener : closeListeners) {
             runGuarded(listener);
         }
@@ -282,6 +300,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
 
     /** For the outbox: returns true if this connection now has something to flush. */
     boolean write(RemotingCommand command, @Nullable PendingCall call) {
+        enforceTls();
         WriteBatch out = batch;
         if (closed || out == null) {
             drop(command, call);

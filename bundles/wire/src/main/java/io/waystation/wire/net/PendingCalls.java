@@ -111,11 +111,11 @@ final class PendingCalls {
     }
 
     /** The connection is gone: no call gets a response. */
-    void failAll() {
+    void failAll(String reason) {
         stopTimer();
         for (PendingCall call : calls.values().toArray(new PendingCall[0])) {
             unreserve();
-            call.fail(CallException.Reason.CLOSED, "connection closed");
+            call.fail(CallException.Reason.CLOSED, reason);
         }
         calls.clear();
     }

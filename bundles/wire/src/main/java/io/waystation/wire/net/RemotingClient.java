@@ -1,18 +1,25 @@
 package io.waystation.wire.net;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.Future;
+
+import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+
+import javax.net.ssl.SSLException;
 
 /**
  * Opens channels to servers; it keeps none in store and opens none again. Requests that a server
@@ -24,6 +31,12 @@ public final class RemotingClient implements AutoCloseable {
     /** Of a channel; its pipeline is empty when the server has closed it at once. */
     private static final AttributeKey<Connection> CONNECTION =
             AttributeKey.valueOf(RemotingClient.class, "connection");
+
+    private static final AttributeKey<Future<?>> HANDSHAKE =
+            AttributeKey.valueOf(RemotingClient.class, "handshake");
+
+    /** The first handshake of a JVM loads many classes, whatever the network's latency. */
+    private static final int HANDSHAKE_TIMEOUT_MS_MIN = 3_000;
 
     private final IoThreads threads;
     private final RequestHandler handler;
@@ -53,22 +66,61 @@ public final class RemotingClient implements AutoCloseable {
     public CompletableFuture<RemotingChannel> connect(InetSocketAddress address, int timeoutMs) {
         CompletableFuture<RemotingChannel> opened = new CompletableFuture<>();
         ChannelFuture connecting = bootstrap(address, timeoutMs).connect(address);
+        Channel channel = connecting.channel();
         connecting.addListener(
-                done -> {
-                    Connection connection = connecting.channel().attr(CONNECTION).get();
-                    if (done.isSuccess() && connection != null && !closed) {
-                        opened.complete(connection);
+                connected -> {
+                    Future<?> handshake = channel.attr(HANDSHAKE).get();
+                    if (connected.isSuccess() && handshake != null) {
+                        handshake.addListener(
+                                done ->
+                                        finish(
+                                                opened,
+                                                channel,
+                                                address,
+                                                done.isSuccess()
+                                                        ? null
+                                                        : new SSLException(
+                                                                explainHandshake(done.cause()),
+                                                                done.cause())));
                     } else {
-                        connecting.channel().close();
-                        String cause = closed ? "client is closed" : String.valueOf(done.cause());
-                        CallException failure =
-                                new CallException(
-                                        CallException.Reason.NOT_CONNECTED, address + ": " + cause);
-                        failure.initCause(done.cause());
-                        opened.completeExceptionally(failure);
+                        finish(opened, channel, address, connected.cause());
                     }
                 });
         return opened;
+    }
+
+    private void finish(
+            CompletableFuture<RemotingChannel> opened,
+            Channel channel,
+            InetSocketAddress address,
+            @Nullable Throwable cause) {
+        Connection connection = channel.attr(CONNECTION).get();
+        if (cause == null && connection != null && !closed) {
+            opened.complete(connection);
+            return;
+        }
+        channel.close();
+        CallException failure =
+                new CallException(
+                        CallException.Reason.NOT_CONNECTED,
+                        address + ": " + (closed ? "client is closed" : cause));
+        failure.initCause(cause);
+        opened.completeExceptionally(failure);
+    }
+
+    private static String explainHandshake(Throwable failure) {
+        if (failure.getCause() instanceof CertificateException) {
+            Throwable root = failure;
+            while (root.getCause() != null) {
+                root = root.getCause();
+            }
+            return "the server's TLS certificate was rejected ("
+                    + root.getMessage()
+                    + "): trust its CA and connect to a host that it names";
+        }
+        return "the TLS handshake failed ("
+                + (failure.getMessage() == null ? "connection closed" : failure.getMessage())
+                + "): check that TLS is enabled on the server";
     }
 
     private Bootstrap bootstrap(InetSocketAddress address, int timeoutMs) {
@@ -85,16 +137,19 @@ public final class RemotingClient implements AutoCloseable {
                         new ChannelInitializer<SocketChannel>() {
                             @Override
                             protected void initChannel(SocketChannel channel) {
-                                initialize(channel, address);
+                                initialize(channel, address, timeoutMs);
                             }
                         });
     }
 
-    private void initialize(SocketChannel channel, InetSocketAddress address) {
-        SslContext tls = options.sslContext();
+    private void initialize(SocketChannel channel, InetSocketAddress address, int timeoutMs) {
+        SslHandler tls = options.clientTls(channel.alloc(), address);
         if (tls != null) {
-            String host = address.getHostString();
-            channel.pipeline().addLast(tls.newHandler(channel.alloc(), host, address.getPort()));
+            if (options.connectAwaitsHandshake()) {
+                tls.setHandshakeTimeoutMillis(Math.max(timeoutMs, HANDSHAKE_TIMEOUT_MS_MIN));
+                channel.attr(HANDSHAKE).set(tls.handshakeFuture());
+            }
+            channel.pipeline().addLast(tls);
         }
         Connection connection = new Connection(channel, handler, options, logLimiter, unlimited);
         channel.attr(CONNECTION).set(connection);

@@ -1,11 +1,14 @@
 package io.waystation.wire.net;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -24,6 +27,7 @@ public final class RemotingOptions {
     private int writeLimitBytes = 64 * 1024 * 1024;
     private TlsMode tlsMode = TlsMode.PERMISSIVE;
     private @Nullable SslContext sslContext;
+    private TlsOptions tls = TlsOptions.disabled();
     private Supplier<Optional<Credentials>> credentials = Optional::empty;
 
     /** The longest frame taken, in bytes; default 16 MiB. */
@@ -78,6 +82,14 @@ public final class RemotingOptions {
         }
         tlsMode = mode;
         sslContext = context;
+        tls = TlsOptions.disabled();
+        return this;
+    }
+
+    /** Sets how TLS is used, replacing any earlier choice; default: disabled. */
+    public RemotingOptions tls(TlsOptions options) {
+        tls = options;
+        sslContext = null;
         return this;
     }
 
@@ -120,11 +132,26 @@ public final class RemotingOptions {
     }
 
     TlsMode tlsMode() {
-        return tlsMode;
+        return sslContext == null ? tls.mode() : tlsMode;
     }
 
-    @Nullable SslContext sslContext() {
-        return sslContext;
+    SslHandler serverTls(ByteBufAllocator allocator) {
+        return sslContext == null
+                ? new SslHandler(tls.newEngine(null))
+                : sslContext.newHandler(allocator);
+    }
+
+    /** Returns null for plaintext. */
+    @Nullable SslHandler clientTls(ByteBufAllocator allocator, InetSocketAddress server) {
+        if (sslContext != null) {
+            return sslContext.newHandler(allocator, server.getHostString(), server.getPort());
+        }
+        return tls.mode() == TlsMode.DISABLED ? null : new SslHandler(tls.newEngine(server));
+    }
+
+    /** With a Netty context, a failed handshake fails the first call instead of the connect. */
+    boolean connectAwaitsHandshake() {
+        return sslContext == null;
     }
 
     Supplier<Optional<Credentials>> credentials() {

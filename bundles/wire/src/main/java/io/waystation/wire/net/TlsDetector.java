@@ -3,7 +3,6 @@ package io.waystation.wire.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslContext;
 
 import java.util.List;
 
@@ -25,17 +24,18 @@ final class TlsDetector extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-        SslContext tls = options.sslContext();
+
         if (in.getUnsignedByte(in.readerIndex()) != TLS_HANDSHAKE) {
             if (options.tlsMode() == TlsMode.ENFORCING) {
                 refuse(in, "it is not TLS, and TLS is enforced");
             } else {
+                connection.acceptedAsPlaintext();
                 context.pipeline().remove(this);
             }
-        } else if (tls == null || options.tlsMode() == TlsMode.DISABLED) {
+        } else if (options.tlsMode() == TlsMode.DISABLED) {
             refuse(in, "it starts TLS, which is not set up here");
         } else {
-            context.pipeline().replace(this, "tls", tls.newHandler(context.alloc()));
+            context.pipeline().replace(this, "tls", options.serverTls(context.alloc()));
         }
     }
 

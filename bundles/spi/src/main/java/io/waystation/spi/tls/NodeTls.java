@@ -1,0 +1,44 @@
+package io.waystation.spi.tls;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+
+import javax.net.ssl.SSLContext;
+
+/**
+ * The node's TLS service, from {@code NodeTransport.tls()}. The mode and the certificates change
+ * while the node runs, so query them for each connection. Thread-safe; only {@link #watch} blocks.
+ */
+@ProviderType
+public interface NodeTls {
+    /** Returns a service that is always disabled: the default outside a node, as in unit tests. */
+    static NodeTls disabled() {
+        return DisabledTls.INSTANCE;
+    }
+
+    /** Returns whether ports accept TLS and connections to other nodes must use it. */
+    boolean isEnabled();
+
+    /** Returns whether ports refuse plaintext. */
+    boolean isEnforced();
+
+    /** Returns a context that presents the current identity and trusts the cluster's nodes. */
+    SSLContext context();
+
+    /** Returns the node's identity; empty if TLS is disabled and no certificate is configured. */
+    Optional<TlsIdentity> identity();
+
+    /**
+     * Loads the identity of a port that has its own. It is reloaded when its files change, and the
+     * expiry alarm covers it. An invalid replacement is reported and ignored.
+     *
+     * @param setting names the files in errors and in the status; replaces a watch of that name
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if the files are unusable
+     */
+    Supplier<TlsFiles.Content> watch(String setting, TlsFiles files);
+
+    /** Returns the operator's view of this service. */
+    TlsAdmin admin();
+}

@@ -1,0 +1,55 @@
+package io.waystation.spi.tls;
+
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+
+/** Creates contexts whose keys and trust can change without a restart. Thread-safe. */
+public final class TlsContexts {
+    /** Bounds how long a session can be resumed without a certificate check. */
+    private static final int SESSION_TIMEOUT_S = 600;
+
+    private TlsContexts() {}
+
+    /**
+     * Creates a context that queries the suppliers in each handshake; they must not block.
+     *
+     * @param trusted see {@link #trustManager}
+     */
+    public static SSLContext create(
+            Supplier<Optional<TlsIdentity>> identity, Supplier<List<X509Certificate>> trusted) {
+        return create(identity, trustManager(trusted));
+    }
+
+    /** Creates a context with a trust manager of the caller's. */
+    public static SSLContext create(
+            Supplier<Optional<TlsIdentity>> identity, X509TrustManager trust) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                    new KeyManager[] {new RotatingKeyManager(identity)},
+                    new TrustManager[] {trust},
+                    null);
+            context.getServerSessionContext().setSessionTimeout(SESSION_TIMEOUT_S);
+            context.getClientSessionContext().setSessionTimeout(SESSION_TIMEOUT_S);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw TlsErrors.of("This Java runtime does not support TLS: %s", e);
+        }
+    }
+
+    /**
+     * Returns a trust manager that accepts a listed certificate under any host name, and validates
+     * any other against the listed ones as authorities.
+     */
+    public static X509TrustManager trustManager(Supplier<List<X509Certificate>> trusted) {
+        return new RotatingTrustManager(trusted);
+    }
+}

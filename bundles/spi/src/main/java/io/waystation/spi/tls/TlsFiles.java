@@ -1,0 +1,167 @@
+package io.waystation.spi.tls;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.UnrecoverableKeyException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The files of an identity. Formats are recognized by content. Reading blocks, and throws {@code
+ * WaystationException} ({@code ERROR}) with one line that gives the cause and the remedy.
+ *
+ * @param certificate PEM, DER, PKCS #7, or a PKCS #12 or JKS key store
+ * @param key a PEM file; null if the key is in the certificate file
+ * @param passwordFile its first line is the password of the key or key store; null for none
+ */
+public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path passwordFile) {
+    private static final int FILE_BYTES_MAX = 1 << 20;
+
+    /**
+     * What the files contain.
+     *
+     * @param trusted the identity's own certificate and those listed separately: all certificates
+     *     of a PEM file, or the entries of a key store
+     */
+    public record Content(TlsIdentity identity, List<X509Certificate> trusted) {}
+
+    /** Reads the files; {@code setting} names them in errors. Does not check expiry. */
+    public Content read(String setting) {
+        try {
+            String password =
+                    passwordFile == null
+                            ? ""
+                            : text(bytes(passwordFile)).lines().findFirst().orElse("");
+            byte[] bytes = bytes(certificate);
+            if (isKeyStore(bytes)) {
+                return fromKeyStore(bytes, password);
+            }
+            List<X509Certificate> all = certificates(bytes);
+            String pem = text(key == null ? bytes : bytes(key));
+            return new Content(
+                    TlsIdentity.of(PrivateKeys.fromPem(pem, password.strip(), all), all), all);
+        } catch (WaystationException e) {
+            throw TlsErrors.of("%s %s: %s", setting, certificate, e.getMessage());
+        }
+    }
+
+    /** Reads a PEM, DER or PKCS #7 file with at least one certificate. */
+    public static List<X509Certificate> readCertificates(String setting, Path file) {
+        try {
+            return certificates(bytes(file));
+        } catch (WaystationException e) {
+            throw TlsErrors.of("%s %s: %s", setting, file, e.getMessage());
+        }
+    }
+
+    /** Returns the files that are named. */
+    public List<Path> paths() {
+        return Stream.of(certificate, key, passwordFile).filter(Objects::nonNull).toList();
+    }
+
+    private static List<X509Certificate> certificates(byte[] bytes) {
+        Check.input(
+                !isKeyStore(bytes),
+                "this is a key store: export its certificates with 'keytool -list -rfc'");
+        String text = text(bytes);
+        List<X509Certificate> found =
+                text.contains("-----BEGIN") ? Pem.certificates(text) : Pem.decode(bytes);
+        Check.input(!found.isEmpty(), "no certificate found: use the file that the CA issued");
+        return found;
+    }
+
+    /** JKS starts with a magic number, PKCS #12 with a sequence that starts with version 3. */
+    private static boolean isKeyStore(byte[] bytes) {
+        return HexFormat.of()
+                .formatHex(bytes, 0, Math.min(bytes.length, 8))
+                .matches("(feedfeed|cececece|30(80|81.{2}|82.{4}|83.{6}|[0-7].)020103).*");
+    }
+
+    private Content fromKeyStore(byte[] bytes, String password) {
+        try {
+            KeyStore store = KeyStore.getInstance(bytes[0] == (byte) 0xce ? "JCEKS" : "PKCS12");
+            store.load(new ByteArrayInputStream(bytes), password.toCharArray());
+            return entries(store, password);
+        } catch (IOException | GeneralSecurityException e) {
+            if (!password.equals(password.strip())) {
+                return fromKeyStore(bytes, password.strip());
+            }
+            if (e instanceof UnrecoverableKeyException
+                    || e.getCause() instanceof UnrecoverableKeyException) {
+                throw passwordFile == null
+                        ? TlsErrors.of("the key store has a password: name its password file")
+                        : TlsErrors.of(
+                                "cannot be opened with the password in %s: correct its first line",
+                                passwordFile);
+            }
+            throw TlsErrors.of("the key store is damaged (%s): export it again", e);
+        }
+    }
+
+    private static Content entries(KeyStore store, String password)
+            throws GeneralSecurityException {
+        List<X509Certificate> trusted = new ArrayList<>();
+        TlsIdentity first = null;
+        for (String alias : Collections.list(store.aliases())) {
+            if (store.getCertificate(alias) instanceof X509Certificate entry) {
+                trusted.add(entry);
+                if (first == null
+                        && store.getKey(alias, password.toCharArray()) instanceof PrivateKey key) {
+                    first =
+                            new TlsIdentity(
+                                    key,
+                                    Stream.of(store.getCertificateChain(alias))
+                                            .map(X509Certificate.class::cast)
+                                            .toList());
+                }
+            }
+        }
+        if (first == null) {
+            throw TlsErrors.of("holds no key with a certificate: export it with its private key");
+        }
+        return new Content(first, List.copyOf(trusted));
+    }
+
+    private static byte[] bytes(Path file) {
+        Check.input(
+                Files.isRegularFile(file),
+                "%s is missing or is not a file: correct the path",
+                file);
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+            Check.input(
+                    bytes.length <= FILE_BYTES_MAX,
+                    "%s is larger than 1 MiB: correct the path",
+                    file);
+            return bytes;
+        } catch (IOException e) {
+            throw TlsErrors.of(
+                    "cannot read %s (%s): check its owner and permissions",
+                    file, e.getClass().getSimpleName());
+        }
+    }
+
+    /** Windows tools write a byte-order mark, and PowerShell writes UTF-16. */
+    private static String text(byte[] bytes) {
+        boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
+        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .replace("\uFEFF", "");
+    }
+}

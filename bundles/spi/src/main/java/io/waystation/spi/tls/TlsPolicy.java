@@ -1,0 +1,33 @@
+package io.waystation.spi.tls;
+
+import java.util.Locale;
+
+/** The TLS mode of the client and name-server ports, from least to most strict. */
+public enum TlsPolicy {
+    /** Only plaintext connections are accepted. */
+    DISABLED,
+    /** Clients may use TLS or plaintext; nodes use TLS. */
+    PERMISSIVE,
+    /** Only TLS connections are accepted. */
+    ENFORCING;
+
+    /** Parses a name in any case, or throws a {@code WaystationException} that lists the names. */
+    public static TlsPolicy parse(String name) {
+        try {
+            return valueOf(name.strip().toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            throw TlsErrors.of(
+                    "Unknown TLS mode '%s': use disabled, permissive or enforcing", name);
+        }
+    }
+
+    /** Returns the stricter of the two. */
+    public TlsPolicy atLeast(TlsPolicy other) {
+        return compareTo(other) >= 0 ? this : other;
+    }
+
+    /** Returns the name as it is written in settings. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

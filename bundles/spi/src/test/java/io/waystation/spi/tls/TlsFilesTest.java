@@ -1,0 +1,154 @@
+package io.waystation.spi.tls;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.spi.WaystationException;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Reads keys and certificates as OpenSSL writes them and as people copy them. */
+class TlsFilesTest {
+    @TempDir static Path directory;
+
+    @BeforeAll
+    static void createWithOpenSsl() throws Exception {
+        String script =
+                """
+                set -e
+                echo 'pass phrase' > password; echo other > wrong
+                openssl ecparam -genkey -name secp384r1 -out ca.key
+                openssl req -x509 -key ca.key -subj /CN=ca -out ca.crt
+                openssl ecparam -genkey -name prime256v1 -out ec.key
+                openssl genrsa -traditional -out rsa.key 2048
+                for k in ec rsa; do
+                  openssl req -new -key $k.key -subj /CN=node |
+                    openssl x509 -req -CA ca.crt -CAkey ca.key -days 2 -out $k.crt
+                  cat ca.crt $k.crt > $k.reversed
+                done
+                openssl pkcs8 -topk8 -in rsa.key -nocrypt -out rsa.pk8
+                openssl pkcs8 -topk8 -in rsa.key -passout file:password -out rsa.encrypted
+                openssl rsa -in rsa.key -traditional -aes128 -passout file:password -out rsa.legacy
+                p12='openssl pkcs12 -export -in rsa.crt -inkey rsa.key -certfile ca.crt'
+                $p12 -passout file:password -out rsa.p12; $p12 -passout pass: -out open.p12
+                openssl pkcs12 -in open.p12 -passin pass: -nodes -out bags.pem
+                openssl crl2pkcs7 -nocrl -certfile rsa.reversed -outform DER -out rsa.p7b
+                head -c 300 rsa.crt > cut.crt; head -c 300 rsa.p12 > cut.p12; : > empty
+                """;
+        Process process =
+                new ProcessBuilder("sh", "-c", script)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), output);
+    }
+
+    private static TlsIdentity read(String certificate, String key, String password) {
+        return new TlsFiles(
+                        directory.resolve(certificate),
+                        key == null ? null : directory.resolve(key),
+                        password == null ? null : directory.resolve(password))
+                .read("tls.certificate")
+                .identity();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ec.reversed,ec.key,",
+        "rsa.reversed,rsa.key,",
+        "rsa.reversed,rsa.pk8,",
+        "rsa.reversed,rsa.encrypted,password",
+        "rsa.p12,,password",
+        "open.p12,,",
+        "bags.pem,,",
+        "rsa.p7b,rsa.key,"
+    })
+    void readsEachFormatWithTheChainInOrder(String certificate, String key, String password) {
+        TlsIdentity identity = read(certificate, key, password);
+
+        assertEquals(
+                List.of("CN=node", "CN=ca"),
+                identity.chain().stream()
+                        .map(each -> each.getSubjectX500Principal().getName())
+                        .toList());
+        assertEquals(identity, TlsIdentity.parse(identity.pem()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void readsFilesSavedOnWindows(String charset) throws IOException {
+        for (String name : List.of("rsa.crt", "rsa.encrypted", "password")) {
+            Files.writeString(
+                    directory.resolve(name + ".txt"),
+                    "\uFEFF" + Files.readString(directory.resolve(name)).replace("\n", " \r\n"),
+                    Charset.forName(charset));
+        }
+
+        assertEquals(
+                read("rsa.crt", "rsa.pk8", null),
+                read("rsa.crt.txt", "rsa.encrypted.txt", "password.txt"));
+        assertEquals(read("open.p12", null, null), read("rsa.p12", null, "password.txt"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none,,,is missing",
+        "empty,,,no certificate found",
+        "rsa.key,rsa.crt,,no certificate found",
+        "password,,,not a valid certificate",
+        "rsa.crt,,,no private key found",
+        "rsa.crt,ec.key,,does not match",
+        "ec.crt,ca.key,,does not match",
+        "cut.crt,rsa.key,,no END line",
+        "cut.p12,,password,is damaged",
+        "rsa.p12,,,name its password file",
+        "rsa.p12,,wrong,cannot be opened with the password",
+        "rsa.crt,rsa.encrypted,wrong,does not decrypt",
+        "rsa.crt,rsa.encrypted,,is encrypted",
+        "rsa.crt,rsa.legacy,password,openssl pkcs8"
+    })
+    void explainsBadInputInOneLine(String certificate, String key, String password, String cause) {
+        String message =
+                assertThrows(WaystationException.class, () -> read(certificate, key, password))
+                        .getMessage();
+
+        assertTrue(
+                message.startsWith("tls.certificate " + directory.resolve(certificate))
+                        && message.contains(cause),
+                message);
+        assertEquals(1, message.lines().count());
+    }
+
+    @Test
+    void issuesFromAnImportedAuthority() throws Exception {
+        TlsIdentity authority = read("ca.crt", "ca.key", null);
+
+        TlsIdentity node =
+                new CertificateIssuer(directory)
+                        .issue(authority, "n,1", List.of("mq.example", "10.0.0.1"), 2);
+
+        node.certificate().verify(authority.certificate().getPublicKey());
+        assertEquals(
+                List.of("mq.example", "10.0.0.1"), CertificateInfo.of("", node.chain()).hosts());
+        node.requireValid("", Instant.now());
+        assertThrows(
+                WaystationException.class,
+                () -> node.requireValid("", Instant.now().plus(Duration.ofDays(3))));
+    }
+}
