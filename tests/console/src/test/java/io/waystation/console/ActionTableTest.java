@@ -4,19 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.management.Action;
+import io.waystation.management.Role;
 import io.waystation.system.server.Locations;
 
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,14 +48,18 @@ final class ActionTableTest {
             """;
 
     private static final Pattern TITLE = Pattern.compile("super\\(\"(\\S+)\"\\)");
-    private static final Pattern ACTION = Pattern.compile("\\bAction\\.([A-Z_]+)");
+    private static final Pattern ACTION = Pattern.compile("\\b[A-Z]\\w+\\.([A-Z_]+)\\b");
+    private static final Pattern DECLARATION =
+            Pattern.compile(
+                    "Action\\.of\\(\\s*\"(\\w+)\",\\s*Role\\.(\\w+)\\)(?:\\s*\\.previewedBy\\(Role\\.(\\w+))?");
+    private static final Map<String, Action> ACTIONS = declaredActions();
 
     /** Something that can be done in a view. */
     private record Offer(String view, Action action) implements Comparable<Offer> {
         @Override
         public int compareTo(Offer other) {
             return Comparator.comparing(Offer::view)
-                    .thenComparing(Offer::action)
+                    .thenComparing(offer -> offer.action().name())
                     .compare(this, other);
         }
     }
@@ -69,9 +75,9 @@ final class ActionTableTest {
                         .filter(offer -> !carriedOut.contains(offer))
                         .toList(),
                 "take it out of the view, or write a test that does it");
-        Set<Action> known = EnumSet.noneOf(Action.class);
+        Set<Action> known = new HashSet<>();
         carriedOut.forEach(offer -> known.add(offer.action()));
-        assertEquals(EnumSet.allOf(Action.class), known, "every action is in some view");
+        assertEquals(Set.copyOf(ACTIONS.values()), known, "every action is in some view");
         carriedOut.forEach(offer -> assertTrue(views.containsKey(offer.view()), offer::toString));
     }
 
@@ -103,8 +109,8 @@ final class ActionTableTest {
                         String.join(", ", tests));
     }
 
-    private static String words(Enum<?> name) {
-        return name.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    private static String words(Object name) {
+        return name.toString().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     /** By what they say that they carry out. */
@@ -125,7 +131,12 @@ final class ActionTableTest {
     }
 
     private static Stream<Offer> offers(CarriesOut done) {
-        return Stream.of(done.value()).map(action -> new Offer(done.view(), action));
+        return Stream.of(done.value())
+                .map(
+                        action ->
+                                new Offer(
+                                        done.view(),
+                                        Objects.requireNonNull(ACTIONS.get(action), action)));
     }
 
     private static List<Class<?>> testClasses()
@@ -170,7 +181,31 @@ final class ActionTableTest {
     private static Set<Offer> offers(String view, String code) {
         return ACTION.matcher(code)
                 .results()
-                .map(action -> new Offer(view, Action.valueOf(action.group(1))))
+                .map(constant -> ACTIONS.get(constant.group(1)))
+                .filter(Objects::nonNull)
+                .map(action -> new Offer(view, action))
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Reads the source, because the feature classes cannot be loaded outside a node. */
+    private static Map<String, Action> declaredActions() {
+        Map<String, Action> actions = new TreeMap<>();
+        try (Stream<Path> files =
+                Files.walk(Locations.root().resolve("bundles/management/src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Matcher found = DECLARATION.matcher(Files.readString(file));
+                while (found.find()) {
+                    Action action = Action.of(found.group(1), Role.valueOf(found.group(2)));
+                    actions.put(
+                            action.name(),
+                            found.group(3) == null
+                                    ? action
+                                    : action.previewedBy(Role.valueOf(found.group(3))));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return actions;
     }
 }

@@ -1,7 +1,5 @@
 package io.waystation.console;
 
-import io.waystation.management.Action;
-
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Repeatable;
 import java.lang.annotation.Retention;
@@ -21,7 +19,8 @@ public @interface CarriesOut {
     /** Title of the view, in English. */
     String view();
 
-    Action[] value();
+    /** The names of the actions. */
+    String[] value();
 
     /** In several views. */
     @Target(ElementType.METHOD)

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.management.Action;
 import io.waystation.system.client.ClientFailure;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Identity;
@@ -55,11 +54,11 @@ final class ClientUsersTest {
     @CarriesOut(
             view = "Client users",
             value = {
-                Action.SEE_CLIENT_USERS,
-                Action.ADD_CLIENT_USER,
-                Action.CHANGE_CLIENT_USER,
-                Action.REMOVE_CLIENT_USER,
-                Action.SWITCH_ACCESS_CONTROL
+                "SEE_CLIENT_USERS",
+                "ADD_CLIENT_USER",
+                "CHANGE_CLIENT_USER",
+                "REMOVE_CLIENT_USER",
+                "SWITCH_ACCESS_CONTROL"
             })
     void whoIsMadeHereSendsAndOthersAreRefusedOnceItIsSwitchedOn() throws IOException {
         Path keys = Files.writeString(node.home().resolve("shop.keys"), makeUser());

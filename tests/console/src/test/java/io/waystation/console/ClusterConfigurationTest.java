@@ -15,7 +15,6 @@ import io.waystation.client.ProducerOptions;
 import io.waystation.client.Puller;
 import io.waystation.client.StartFrom;
 import io.waystation.client.Waystation;
-import io.waystation.management.Action;
 import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.SubscriptionGroupConfig;
@@ -73,7 +72,7 @@ final class ClusterConfigurationTest {
     @Order(1)
     @CarriesOut(
             view = "Configuration",
-            value = {Action.SEE_CONFIGURATION, Action.CHANGE_CONFIGURATION})
+            value = {"SEE_CONFIGURATION", "CHANGE_CONFIGURATION"})
     void rollsTheConfigurationBackAfterAPreview() throws Exception {
         configure(MIN_IN_SYNC + "=3", 1);
         configure(MIN_IN_SYNC + "=2", 2);
@@ -118,7 +117,7 @@ final class ClusterConfigurationTest {
     @Order(2)
     @CarriesOut(
             view = "Configuration",
-            value = {Action.SEE_CONFIGURATION, Action.CHANGE_CONFIGURATION})
+            value = {"SEE_CONFIGURATION", "CHANGE_CONFIGURATION"})
     void changesTheConfigurationAfterAPreview() {
         browser.until("a change", this::isChanged);
         JsonNode entry = cluster.ask("config", "show").path("entries").path(0);
@@ -158,7 +157,7 @@ final class ClusterConfigurationTest {
     @Order(3)
     @CarriesOut(
             view = "Nodes",
-            value = {Action.REMOVE_VOTER, Action.ADD_VOTER})
+            value = {"REMOVE_VOTER", "ADD_VOTER"})
     void takesTheVoteFromANodeAndGivesItBack() {
         awaitVoter(false, "remove-voter", "Then n1, n2 vote");
         awaitVoter(true, "add-voter", "Then n1, n2, n3 vote");
@@ -184,7 +183,7 @@ final class ClusterConfigurationTest {
 
     @Test
     @Order(4)
-    @CarriesOut(view = "Nodes", value = Action.HAND_OVER)
+    @CarriesOut(view = "Nodes", value = "HAND_OVER")
     void mastersAreSpreadOverTheNodes() throws Exception {
         spread(() -> cluster.tell("node", "balance").code() == 0);
         spread(this::isAsked);

@@ -12,7 +12,6 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
-import io.waystation.management.Action;
 import io.waystation.system.client.ClientFailure;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
@@ -76,10 +75,10 @@ final class ClusterConsoleTest {
 
     @Test
     @Order(1)
-    @CarriesOut(view = "Overview", value = Action.SEE_CLUSTER)
+    @CarriesOut(view = "Overview", value = "SEE_CLUSTER")
     @CarriesOut(
             view = "Broker groups",
-            value = {Action.SEE_BROKER_GROUPS, Action.HAND_OVER})
+            value = {"SEE_BROKER_GROUPS", "HAND_OVER"})
     void handsAGroupOverUnderLoadAndThePictureChangesByItself() throws Exception {
         String chip = "#chip-" + group + "-";
         browser.go("/");
@@ -177,7 +176,7 @@ final class ClusterConsoleTest {
     @Order(2)
     @CarriesOut(
             view = "Nodes",
-            value = {Action.DRAIN_NODE, Action.UNDRAIN_NODE})
+            value = {"DRAIN_NODE", "UNDRAIN_NODE"})
     void drainsANodeAndLetsItBeMasterAgain() {
         String node = cluster.master();
         String state = "#state-" + node;
@@ -213,7 +212,7 @@ final class ClusterConsoleTest {
 
     @Test
     @Order(3)
-    @CarriesOut(view = "Nodes", value = Action.RESTART_NODE)
+    @CarriesOut(view = "Nodes", value = "RESTART_NODE")
     void restartsANodeThatComesBackByItself() {
         String node = "n2";
         long before = startedMs(node);
@@ -238,7 +237,7 @@ final class ClusterConsoleTest {
     @Order(4)
     @CarriesOut(
             view = "Zones",
-            value = {Action.SEE_NODES, Action.SEE_TOPICS, Action.CHANGE_LOCAL_FIRST})
+            value = {"SEE_NODES", "SEE_TOPICS", "CHANGE_LOCAL_FIRST"})
     void makesATopicLocalFirstAfterAPreview() {
         browser.until(
                 "a topic that is local first",
@@ -270,7 +269,7 @@ final class ClusterConsoleTest {
     /** The clients of this test have the addresses that go to the office. */
     @Test
     @Order(5)
-    @CarriesOut(view = "Zones", value = Action.CHANGE_NETWORKS)
+    @CarriesOut(view = "Zones", value = "CHANGE_NETWORKS")
     void changesWhichClientsAreInAZoneAfterAPreview() {
         browser.until(
                 "a refusal",
@@ -303,7 +302,7 @@ final class ClusterConsoleTest {
 
     @Test
     @Order(6)
-    @CarriesOut(view = "Broker groups", value = Action.REMOVE_REPLICA)
+    @CarriesOut(view = "Broker groups", value = "REMOVE_REPLICA")
     void takesTheReplicaOfANode() {
         awaitMember(false, "remove-replica", SPARE + " hands over first");
         browser.seeText("#broker-groups", "2/2");
@@ -326,7 +325,7 @@ final class ClusterConsoleTest {
     /** The first node has died, and alone had every message; the spare one sees to the other. */
     @Test
     @Order(7)
-    @CarriesOut(view = "Broker groups", value = Action.ELECT_UNCLEAN)
+    @CarriesOut(view = "Broker groups", value = "ELECT_UNCLEAN")
     void goesOnWithoutMessagesThatOnlyADeadNodeHas() throws Exception {
         new LoneMessages(cluster).make();
         browser.moveTo(cluster.url(SPARE));
@@ -354,10 +353,10 @@ final class ClusterConsoleTest {
     @CarriesOut(
             view = "Quarantine",
             value = {
-                Action.SEE_QUARANTINE,
-                Action.EXPORT_QUARANTINE,
-                Action.REPUBLISH_QUARANTINE,
-                Action.REMOVE_QUARANTINE
+                "SEE_QUARANTINE",
+                "EXPORT_QUARANTINE",
+                "REPUBLISH_QUARANTINE",
+                "REMOVE_QUARANTINE"
             })
     void publishesAgainWhatAnOldMasterHadAlone() throws Exception {
         cluster.nodes().start(List.of(LoneMessages.FIRST), ConsoleCluster.LIMIT);
@@ -403,7 +402,7 @@ final class ClusterConsoleTest {
 
     @Test
     @Order(9)
-    @CarriesOut(view = "Broker groups", value = Action.ADD_REPLICA)
+    @CarriesOut(view = "Broker groups", value = "ADD_REPLICA")
     void givesTheNodeAReplicaAgain() {
         awaitMember(true, "add-replica", SPARE + " begins with an empty replica");
         browser.seeText("#broker-groups", "3/3");
@@ -413,7 +412,7 @@ final class ClusterConsoleTest {
 
     @Test
     @Order(10)
-    @CarriesOut(view = "Nodes", value = Action.SEE_NODES)
+    @CarriesOut(view = "Nodes", value = "SEE_NODES")
     void showsWhichNodeIsGone() {
         victim = cluster.master().equals("n2") ? "n3" : "n2";
         browser.go("/nodes");
@@ -427,11 +426,11 @@ final class ClusterConsoleTest {
     /** It still is. */
     @Test
     @Order(11)
-    @CarriesOut(view = "Overview", value = Action.SEE_CLUSTER)
-    @CarriesOut(view = "Charts", value = Action.SEE_CLUSTER)
+    @CarriesOut(view = "Overview", value = "SEE_CLUSTER")
+    @CarriesOut(view = "Charts", value = "SEE_CLUSTER")
     @CarriesOut(
             view = "Settings",
-            value = {Action.SEE_SETTINGS, Action.CHANGE_SETTINGS, Action.TEST_NOTIFICATION})
+            value = {"SEE_SETTINGS", "CHANGE_SETTINGS", "TEST_NOTIFICATION"})
     void tellsByAlarmAndWebHookWhichNodeIsGone() throws IOException {
         browser.go("/");
         browser.seeText("#alarms", "does not answer");

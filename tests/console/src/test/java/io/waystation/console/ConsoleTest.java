@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.management.Action;
 import io.waystation.system.server.Locations;
 
 import org.junit.jupiter.api.AfterEach;
@@ -89,8 +88,8 @@ final class ConsoleTest {
 
     @Test
     @Order(2)
-    @CarriesOut(view = "Nodes", value = Action.SET_UP_NODE)
-    @CarriesOut(view = "Set up this node", value = Action.SET_UP_NODE)
+    @CarriesOut(view = "Nodes", value = "SET_UP_NODE")
+    @CarriesOut(view = "Set up this node", value = "SET_UP_NODE")
     void theGuideBeginsAClusterAndGoesOnAfterTheRestart() throws Exception {
         browser.go("/nodes");
         browser.click("#set-up");
@@ -122,7 +121,7 @@ final class ConsoleTest {
 
     @Test
     @Order(3)
-    @CarriesOut(view = "First steps", value = Action.SEND_MESSAGE)
+    @CarriesOut(view = "First steps", value = "SEND_MESSAGE")
     void firstStepsSendAMessageThatAClientReceives() {
         browser.seeText("#producer-snippet", node.nameServer());
         browser.click("#send-test");
@@ -136,11 +135,11 @@ final class ConsoleTest {
     @CarriesOut(
             view = "Plugins",
             value = {
-                Action.SEE_PLUGINS,
-                Action.INSTALL_PLUGIN,
-                Action.STOP_PLUGIN,
-                Action.START_PLUGIN,
-                Action.REMOVE_PLUGIN
+                "SEE_PLUGINS",
+                "INSTALL_PLUGIN",
+                "STOP_PLUGIN",
+                "START_PLUGIN",
+                "REMOVE_PLUGIN"
             })
     void installsStopsStartsAndRemovesAPlugin() throws IOException {
         browser.go("/plugins");
@@ -177,7 +176,7 @@ final class ConsoleTest {
     @Order(5)
     @CarriesOut(
             view = "Users",
-            value = {Action.SEE_USERS, Action.ADD_USER, Action.CHANGE_ROLE})
+            value = {"SEE_USERS", "ADD_USER", "CHANGE_ROLE"})
     void addsAUserAndChangesTheirRole() throws Exception {
         browser.go("/users");
         browser.click("#add-user");
@@ -202,7 +201,7 @@ final class ConsoleTest {
     @Order(6)
     @CarriesOut(
             view = "Audit log",
-            value = {Action.SEE_AUDIT, Action.EXPORT_AUDIT})
+            value = {"SEE_AUDIT", "EXPORT_AUDIT"})
     void auditShowsWhatWasDoneAndChecksItsChain() {
         browser.go("/audit");
         browser.seeText("#audit", "CHANGE_ROLE");
@@ -224,7 +223,7 @@ final class ConsoleTest {
     @Order(7)
     @CarriesOut(
             view = "Log of this node",
-            value = {Action.SEE_LOG, Action.EXPORT_LOG, Action.SEE_THREADS})
+            value = {"SEE_LOG", "EXPORT_LOG", "SEE_THREADS"})
     void showsTheLogAsItIsWrittenAndWhatThreadsDo() throws Exception {
         browser.go("/log");
         browser.seeText("#log", "INFO");
@@ -289,7 +288,7 @@ final class ConsoleTest {
     @Order(8)
     @CarriesOut(
             view = "API tokens",
-            value = {Action.SEE_API_TOKENS, Action.CREATE_API_TOKEN, Action.REVOKE_API_TOKEN})
+            value = {"SEE_API_TOKENS", "CREATE_API_TOKEN", "REVOKE_API_TOKEN"})
     void createsAndRevokesAnApiToken() {
         browser.go("/tokens");
         browser.click("#create-token");
@@ -307,10 +306,10 @@ final class ConsoleTest {
 
     @Test
     @Order(9)
-    @CarriesOut(view = "My account", value = Action.CHANGE_PASSWORD)
+    @CarriesOut(view = "My account", value = "CHANGE_PASSWORD")
     @CarriesOut(
             view = "Sessions",
-            value = {Action.SEE_SESSIONS, Action.END_SESSION})
+            value = {"SEE_SESSIONS", "END_SESSION"})
     void changesItsPasswordAndEndsOtherSessions() throws Exception {
         Api earlier = new Api(node.url());
         assertEquals(200, earlier.signIn(ConsoleNode.ADMINISTRATOR, ConsoleNode.PASSWORD));
@@ -338,7 +337,7 @@ final class ConsoleTest {
 
     @Test
     @Order(10)
-    @CarriesOut(view = "Users", value = Action.REMOVE_USER)
+    @CarriesOut(view = "Users", value = "REMOVE_USER")
     void removesAUser() throws Exception {
         browser.go("/users");
         browser.clickCell("#users", "vera");
@@ -364,8 +363,8 @@ final class ConsoleTest {
 
     @Test
     @Order(12)
-    @CarriesOut(view = "Nodes", value = Action.INVITE_NODE)
-    @CarriesOut(view = "Broker groups", value = Action.ADD_REPLICA)
+    @CarriesOut(view = "Nodes", value = "INVITE_NODE")
+    @CarriesOut(view = "Broker groups", value = "ADD_REPLICA")
     void invitesANodeThatJoinsByItsOwnGuideAndGetsAReplica() {
         browser.go("/nodes");
         browser.click("#invite");

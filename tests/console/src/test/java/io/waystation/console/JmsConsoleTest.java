@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.jms.WaystationConnectionFactory;
-import io.waystation.management.Action;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
 import io.waystation.system.client.RocketClient;
@@ -120,12 +119,12 @@ final class JmsConsoleTest {
     @CarriesOut(
             view = "JMS",
             value = {
-                Action.SEE_JMS,
-                Action.SEE_MESSAGES,
-                Action.PUT_JMS_DESTINATION,
-                Action.MOVE_JMS_MESSAGES,
-                Action.PURGE_JMS_MESSAGES,
-                Action.DELETE_JMS_DESTINATION
+                "SEE_JMS",
+                "SEE_MESSAGES",
+                "PUT_JMS_DESTINATION",
+                "MOVE_JMS_MESSAGES",
+                "PURGE_JMS_MESSAGES",
+                "DELETE_JMS_DESTINATION"
             })
     void managesAQueue() {
         send("a-source", "<b>hello</b>");
@@ -154,7 +153,7 @@ final class JmsConsoleTest {
     @Test
     @CarriesOut(
             view = "JMS",
-            value = {Action.DELETE_JMS_SUBSCRIPTION, Action.RESOLVE_JMS_TRANSACTION})
+            value = {"DELETE_JMS_SUBSCRIPTION", "RESOLVE_JMS_TRANSACTION"})
     void removesASubscriptionAndResolvesATransaction() throws XAException {
         jms.createSharedDurableConsumer(jms.createTopic("prices"), "abandoned").close();
         try (XAJMSContext xa = factory.createXAContext()) {

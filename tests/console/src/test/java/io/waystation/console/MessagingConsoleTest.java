@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.management.Action;
 import io.waystation.system.client.ClientFailure;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
@@ -67,7 +66,7 @@ final class MessagingConsoleTest {
 
     @Test
     @Order(1)
-    @CarriesOut(view = "Topics", value = Action.CREATE_TOPIC)
+    @CarriesOut(view = "Topics", value = "CREATE_TOPIC")
     void createsATopicThatClientsSee() {
         browser.go("/topics");
         browser.click("#create-topic");
@@ -83,7 +82,7 @@ final class MessagingConsoleTest {
 
     @Test
     @Order(2)
-    @CarriesOut(view = "Topics", value = Action.CHANGE_TOPIC)
+    @CarriesOut(view = "Topics", value = "CHANGE_TOPIC")
     void changesATopic() {
         browser.clickCell("#topics", TOPIC);
         browser.click("#change-topic");
@@ -104,7 +103,7 @@ final class MessagingConsoleTest {
     @Order(3)
     @CarriesOut(
             view = "Messages",
-            value = {Action.SEE_MESSAGES, Action.SEND_MESSAGE, Action.RESEND_MESSAGE})
+            value = {"SEE_MESSAGES", "SEND_MESSAGE", "RESEND_MESSAGE"})
     void sendsFindsAndResendsAMessage() {
         browser.go("/messages");
         browser.type("#topic", TOPIC);
@@ -147,8 +146,8 @@ final class MessagingConsoleTest {
 
     @Test
     @Order(4)
-    @CarriesOut(view = "Consumer groups", value = Action.SEE_MESSAGES)
-    @CarriesOut(view = "Messages", value = Action.RESEND_MESSAGE)
+    @CarriesOut(view = "Consumer groups", value = "SEE_MESSAGES")
+    @CarriesOut(view = "Messages", value = "RESEND_MESSAGE")
     void sendsDeadLettersAgain() {
         try (RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer())) {
             client.producer("console-test").send(Outgoing.of(FAILING, "fails at first"));
@@ -194,7 +193,7 @@ final class MessagingConsoleTest {
     @Order(4)
     @CarriesOut(
             view = "Consumer groups",
-            value = {Action.SEE_GROUPS, Action.CREATE_GROUP, Action.RESET_OFFSETS})
+            value = {"SEE_GROUPS", "CREATE_GROUP", "RESET_OFFSETS"})
     void createsAGroupAndResetsOffsetsAfterAPreview() {
         browser.go("/groups");
         browser.click("#create-group");
@@ -230,8 +229,8 @@ final class MessagingConsoleTest {
 
     @Test
     @Order(5)
-    @CarriesOut(view = "Topics", value = Action.SEE_TOPICS)
-    @CarriesOut(view = "Consumer groups", value = Action.SEE_GROUPS)
+    @CarriesOut(view = "Topics", value = "SEE_TOPICS")
+    @CarriesOut(view = "Consumer groups", value = "SEE_GROUPS")
     void countsMessagesOfTheTopicsAndGroupsThatAreShown() {
         try (RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer());
                 PullConsumer consumer = client.pullConsumer(COUNTED)) {
@@ -250,7 +249,7 @@ final class MessagingConsoleTest {
 
     @Test
     @Order(6)
-    @CarriesOut(view = "Overview", value = Action.SEE_CLUSTER)
+    @CarriesOut(view = "Overview", value = "SEE_CLUSTER")
     void overviewIsPushedWhatHappens() {
         browser.go("/");
         browser.seeText("#group-count", "1");
@@ -265,7 +264,7 @@ final class MessagingConsoleTest {
 
     @Test
     @Order(6)
-    @CarriesOut(view = "Charts", value = Action.SEE_CLUSTER)
+    @CarriesOut(view = "Charts", value = "SEE_CLUSTER")
     void chartsShowWhatIsSentAndGoOnByThemselves() {
         browser.go("/charts");
         try (RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer());
@@ -297,12 +296,7 @@ final class MessagingConsoleTest {
     @Order(7)
     @CarriesOut(
             view = "Backups",
-            value = {
-                Action.SEE_BACKUPS,
-                Action.CREATE_BACKUP,
-                Action.CHECK_BACKUP,
-                Action.RESTORE_BACKUP
-            })
+            value = {"SEE_BACKUPS", "CREATE_BACKUP", "CHECK_BACKUP", "RESTORE_BACKUP"})
     void backsUpChecksAndRestores(@TempDir Path folder) throws Exception {
         browser.go("/backups");
         browser.click("#create-backup");
@@ -358,8 +352,8 @@ final class MessagingConsoleTest {
 
     @Test
     @Order(8)
-    @CarriesOut(view = "Topics", value = Action.DELETE_TOPIC)
-    @CarriesOut(view = "Consumer groups", value = Action.DELETE_GROUP)
+    @CarriesOut(view = "Topics", value = "DELETE_TOPIC")
+    @CarriesOut(view = "Consumer groups", value = "DELETE_GROUP")
     void deletesATopicAndAGroup() {
         browser.go("/topics");
         browser.clickCell("#topics", TOPIC);

@@ -1,7 +1,5 @@
 package io.waystation.console;
 
-import io.waystation.management.Action;
-
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.TestInfo;
 
@@ -31,7 +29,7 @@ final class Records {
     static void check(TestInfo test, List<Path> homes) {
         Stream.of(test.getTestMethod().orElseThrow().getAnnotationsByType(CarriesOut.class))
                 .flatMap(each -> Stream.of(each.value()))
-                .filter(action -> !action.name().startsWith(LOOK))
+                .filter(action -> !action.startsWith(LOOK))
                 .forEach(
                         action ->
                                 Awaitility.await("a record that somebody did " + action)
@@ -39,7 +37,7 @@ final class Records {
                                         .until(() -> isDone(action, homes)));
     }
 
-    private static boolean isDone(Action action, List<Path> homes) throws IOException {
+    private static boolean isDone(String action, List<Path> homes) throws IOException {
         for (Path home : homes) {
             if (Files.readString(home.resolve("log/waystation.log"))
                     .lines()

@@ -8,7 +8,6 @@ import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
-import io.waystation.management.Action;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
@@ -33,7 +32,7 @@ final class RetentionConsoleTest {
     @Test
     @CarriesOut(
             view = "Overview",
-            value = {Action.RELEASE_SPACE, Action.RESUME_RETENTION})
+            value = {"RELEASE_SPACE", "RESUME_RETENTION"})
     void alarmsOfferToResumeRetentionAndToReleaseSpace(TestInfo test) throws Exception {
         Browser.assumeInstalled();
         // Any disk is near this limit, and these few messages cannot bring it back below.

@@ -1,6 +1,5 @@
 package io.waystation.console;
 
-import io.waystation.management.Action;
 import io.waystation.system.drill.LocalSites;
 
 import org.junit.jupiter.api.Tag;
@@ -19,7 +18,7 @@ final class SitesTest {
     @Test
     @CarriesOut(
             view = "Sites",
-            value = {Action.SEE_SITES, Action.SWITCH_OVER, Action.FAIL_OVER, Action.RESEED_MIRROR})
+            value = {"SEE_SITES", "SWITCH_OVER", "FAIL_OVER", "RESEED_MIRROR"})
     void reseedsSwitchesOverAndFailsOver(TestInfo test) throws Exception {
         Browser.assumeInstalled();
         try (LocalSites sites = new LocalSites()) {

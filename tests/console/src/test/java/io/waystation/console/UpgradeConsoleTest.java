@@ -3,8 +3,6 @@ package io.waystation.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.management.Action;
-
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -16,7 +14,7 @@ import java.util.List;
 final class UpgradeConsoleTest {
 
     @Test
-    @CarriesOut(view = "Nodes", value = Action.FINALIZE_UPGRADE)
+    @CarriesOut(view = "Nodes", value = "FINALIZE_UPGRADE")
     void finalizesAnUpgrade(TestInfo test) {
         Browser.assumeInstalled();
         try (ConsoleNode node = ConsoleNode.start();

@@ -1,7 +1,7 @@
 package io.waystation.webapp.api;
 
 import io.waystation.management.ManagementException;
-import io.waystation.management.metrics.Monitoring;
+import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.service.Operator;
 
 import jakarta.servlet.http.HttpServlet;

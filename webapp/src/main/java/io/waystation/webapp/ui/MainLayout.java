@@ -17,7 +17,8 @@ import com.vaadin.flow.router.BeforeEnterObserver;
 import com.vaadin.flow.router.RouterLink;
 import com.vaadin.flow.server.VaadinSession;
 
-import io.waystation.management.Action;
+import io.waystation.management.auth.Users;
+import io.waystation.management.metrics.Diagnostics;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.cluster.BrokerGroupsView;
 import io.waystation.webapp.ui.cluster.ConfigurationView;
@@ -76,7 +77,7 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
         views.addItem(new SideNavItem(getTranslation("nodes.title"), NodesView.class));
         views.addItem(new SideNavItem(getTranslation("zones.title"), ZonesView.class));
         views.addItem(new SideNavItem(getTranslation("sites.title"), SitesView.class));
-        if (operator.may(Action.SEE_LOG)) {
+        if (operator.may(Diagnostics.SEE_LOG)) {
             views.addItem(new SideNavItem(getTranslation("log.title"), LogView.class));
         }
         views.addItem(
@@ -88,7 +89,7 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
         views.addItem(new SideNavItem(getTranslation("messages.title"), MessagesView.class));
         views.addItem(new SideNavItem(getTranslation("jms.title"), JmsView.class));
         views.addItem(new SideNavItem(getTranslation("plugins.title"), PluginsView.class));
-        if (operator.may(Action.SEE_USERS)) {
+        if (operator.may(Users.SEE_USERS)) {
             views.addItem(new SideNavItem(getTranslation("users.title"), UsersView.class));
             views.addItem(
                     new SideNavItem(getTranslation("clientUsers.title"), ClientUsersView.class));

@@ -2,10 +2,11 @@ package io.waystation.management.acl;
 
 import io.waystation.client.Admin;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.connect.GroupReader;
-import io.waystation.management.service.Operator;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.SecretFile;
 
@@ -19,14 +20,23 @@ import java.util.function.UnaryOperator;
  */
 public final class ClientUsers {
 
-    private final Operator operator;
+    public static final Action SEE_CLIENT_USERS = Action.of("SEE_CLIENT_USERS", Role.ADMINISTRATOR);
+    public static final Action ADD_CLIENT_USER = Action.of("ADD_CLIENT_USER", Role.ADMINISTRATOR);
+    public static final Action CHANGE_CLIENT_USER =
+            Action.of("CHANGE_CLIENT_USER", Role.ADMINISTRATOR);
+    public static final Action REMOVE_CLIENT_USER =
+            Action.of("REMOVE_CLIENT_USER", Role.ADMINISTRATOR);
+    public static final Action SWITCH_ACCESS_CONTROL =
+            Action.of("SWITCH_ACCESS_CONTROL", Role.ADMINISTRATOR).previewedBy(Role.ADMINISTRATOR);
+
+    private final ActionContext context;
     private final KeyValueCache shared;
     private final NodeAccess access;
     private final GroupReader reader;
 
     public ClientUsers(
-            Operator operator, KeyValueCache shared, NodeAccess access, GroupReader reader) {
-        this.operator = operator;
+            ActionContext context, KeyValueCache shared, NodeAccess access, GroupReader reader) {
+        this.context = context;
         this.shared = shared;
         this.access = access;
         this.reader = reader;
@@ -34,14 +44,13 @@ public final class ClientUsers {
 
     /** By access key. */
     public List<ClientUser> list() {
-        return operator.read(
-                Action.SEE_CLIENT_USERS, () -> StoredClientUsers.shown(shared.now().values()));
+        return context.read(SEE_CLIENT_USERS, () -> StoredClientUsers.shown(shared.now().values()));
     }
 
     /** Whether it is on, and whom it keeps out, or would. */
     public AccessControl accessControl() {
-        return operator.preview(
-                Action.SWITCH_ACCESS_CONTROL,
+        return context.preview(
+                SWITCH_ACCESS_CONTROL,
                 () ->
                         new AccessControl(
                                 StoredClientUsers.isOn(shared.now().values()),
@@ -60,8 +69,8 @@ public final class ClientUsers {
      */
     public String add(ClientUser wanted, String secretKey) {
         String secret = secretKey.isEmpty() ? SecretFile.random() : secretKey;
-        operator.change(
-                Action.ADD_CLIENT_USER,
+        context.change(
+                ADD_CLIENT_USER,
                 new Change(wanted.accessKey(), "", wanted.describe()),
                 () -> change(seen -> ClientUserChanges.add(seen, wanted, secret)));
         return secret;
@@ -74,8 +83,8 @@ public final class ClientUsers {
      * @throws ManagementException CONFLICT when it is no longer that
      */
     public void change(ClientUser seen, ClientUser wanted) {
-        operator.change(
-                Action.CHANGE_CLIENT_USER,
+        context.change(
+                CHANGE_CLIENT_USER,
                 new Change(wanted.accessKey(), seen.describe(), wanted.describe()),
                 () -> change(values -> ClientUserChanges.change(values, seen, wanted)));
     }
@@ -86,8 +95,8 @@ public final class ClientUsers {
      * @throws ManagementException INVALID when nobody could do anything any more
      */
     public void remove(String accessKey) {
-        operator.change(
-                Action.REMOVE_CLIENT_USER,
+        context.change(
+                REMOVE_CLIENT_USER,
                 new Change(accessKey, "", ""),
                 () -> change(seen -> ClientUserChanges.remove(seen, accessKey)));
     }
@@ -98,8 +107,8 @@ public final class ClientUsers {
      * @throws ManagementException INVALID when nobody could do anything any more
      */
     public void switchAccessControl(boolean on) {
-        operator.change(
-                Action.SWITCH_ACCESS_CONTROL,
+        context.change(
+                SWITCH_ACCESS_CONTROL,
                 new Change("", "", on ? "on" : "off"),
                 () -> change(seen -> ClientUserChanges.control(seen, on)));
     }

@@ -1,10 +1,12 @@
 package io.waystation.management.alert;
 
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
-import io.waystation.management.service.Operator;
+import io.waystation.management.Role;
+import io.waystation.management.connect.ClusterStatus;
 import io.waystation.management.state.KeyValueCache;
 
 import java.util.List;
@@ -14,21 +16,24 @@ import java.util.Optional;
 /** What is wrong with the cluster, for one operator. Any thread. */
 public final class Alarms {
 
+    public static final Action TEST_NOTIFICATION =
+            Action.of("TEST_NOTIFICATION", Role.ADMINISTRATOR);
+
     private static final String TEXT = "Waystation: alarms will come like this";
 
-    private final Operator operator;
+    private final ActionContext context;
     private final AlarmBoard board;
     private final KeyValueCache settings;
 
-    public Alarms(Operator operator, AlarmBoard board, KeyValueCache settings) {
-        this.operator = operator;
+    public Alarms(ActionContext context, AlarmBoard board, KeyValueCache settings) {
+        this.context = context;
         this.board = board;
         this.settings = settings;
     }
 
     /** Those that there are now, the most urgent kinds first. */
     public List<Alarm> list() {
-        return operator.read(Action.SEE_CLUSTER, board::list);
+        return context.read(ClusterStatus.SEE_CLUSTER, board::list);
     }
 
     /**
@@ -38,8 +43,8 @@ public final class Alarms {
      *     it
      */
     public void tellTest() {
-        operator.change(
-                Action.TEST_NOTIFICATION,
+        context.change(
+                TEST_NOTIFICATION,
                 new Change("", "", ""),
                 () -> {
                     List<AlarmReceiver> receivers =

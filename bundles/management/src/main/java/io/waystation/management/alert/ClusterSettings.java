@@ -2,10 +2,11 @@ package io.waystation.management.alert;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
-import io.waystation.management.service.Operator;
+import io.waystation.management.Role;
 import io.waystation.management.state.KeyValueCache;
 
 import java.util.EnumMap;
@@ -16,18 +17,21 @@ import java.util.stream.Collectors;
 /** What is set for all consoles of the cluster, for one operator. Any thread. */
 public final class ClusterSettings {
 
-    private final Operator operator;
+    public static final Action SEE_SETTINGS = Action.of("SEE_SETTINGS", Role.ADMINISTRATOR);
+    public static final Action CHANGE_SETTINGS = Action.of("CHANGE_SETTINGS", Role.ADMINISTRATOR);
+
+    private final ActionContext context;
     private final KeyValueCache shared;
 
-    public ClusterSettings(Operator operator, KeyValueCache shared) {
-        this.operator = operator;
+    public ClusterSettings(ActionContext context, KeyValueCache shared) {
+        this.context = context;
         this.shared = shared;
     }
 
     /** What holds now, set or not; {@link Setting#HIDDEN} for a secret. */
     public Map<Setting, String> read() {
-        return operator.read(
-                Action.SEE_SETTINGS,
+        return context.read(
+                SEE_SETTINGS,
                 () -> {
                     KeyValues now = shared.now();
                     Map<Setting, String> all = new EnumMap<>(Setting.class);
@@ -54,8 +58,8 @@ public final class ClusterSettings {
                         changes.put(setting, text);
                     }
                 });
-        operator.change(
-                Action.CHANGE_SETTINGS,
+        context.change(
+                CHANGE_SETTINGS,
                 new Change(
                         changes.keySet().toString(),
                         recorded(changes, (setting, text) -> setting.in(shared.now())),

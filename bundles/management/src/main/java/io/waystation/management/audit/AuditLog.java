@@ -1,9 +1,10 @@
 package io.waystation.management.audit;
 
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
+import io.waystation.management.Role;
 import io.waystation.management.audit.AuditStore.Place;
-import io.waystation.management.auth.ActionGuard;
-import io.waystation.management.service.Operator;
 
 import java.util.Arrays;
 import java.util.List;
@@ -13,13 +14,16 @@ import java.util.function.Consumer;
 /** Who did what, at any node of the cluster, for one operator. Any thread. */
 public final class AuditLog {
 
+    public static final Action SEE_AUDIT = Action.of("SEE_AUDIT", Role.ADMINISTRATOR);
+    public static final Action EXPORT_AUDIT = Action.of("EXPORT_AUDIT", Role.ADMINISTRATOR);
+
     private static final int PAGE = 1_000;
 
-    private final Operator operator;
+    private final ActionContext context;
     private final AuditStore store;
 
-    public AuditLog(Operator operator, AuditStore store) {
-        this.operator = operator;
+    public AuditLog(ActionContext context, AuditStore store) {
+        this.context = context;
         this.store = store;
     }
 
@@ -31,8 +35,8 @@ public final class AuditLog {
      * @param skip so many of them are left out first: what was on the pages before
      */
     public List<AuditRecord> list(String words, long untilMs, int skip, int max) {
-        return operator.read(
-                Action.SEE_AUDIT, () -> store.find(split(words), Place.upTo(untilMs), skip, max));
+        return context.read(
+                SEE_AUDIT, () -> store.find(split(words), Place.upTo(untilMs), skip, max));
     }
 
     private static List<String> split(String words) {
@@ -44,9 +48,9 @@ public final class AuditLog {
      * recorded.
      */
     public void export(String words, Consumer<AuditRecord> reader) {
-        operator.change(
-                Action.EXPORT_AUDIT,
-                new ActionGuard.Change(words, "", ""),
+        context.change(
+                EXPORT_AUDIT,
+                new Change(words, "", ""),
                 () -> {
                     List<String> each = split(words);
                     List<AuditRecord> page = store.find(each, Place.NEWEST, 0, PAGE);
@@ -64,7 +68,7 @@ public final class AuditLog {
      *     missing; empty: all chains hold
      */
     public Optional<AuditRecord> firstBroken() {
-        return operator.read(Action.SEE_AUDIT, () -> firstBroken(store));
+        return context.read(SEE_AUDIT, () -> firstBroken(store));
     }
 
     static Optional<AuditRecord> firstBroken(AuditStore store) {

@@ -2,6 +2,7 @@ package io.waystation.management.auth;
 
 import io.waystation.client.WaystationException;
 import io.waystation.management.Action;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
@@ -13,7 +14,6 @@ import org.slf4j.LoggerFactory;
 
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -24,12 +24,6 @@ public final class ActionGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(ActionGuard.class);
     public static final String DONE = "done";
-
-    /** These only read or write the settings file, which the node's own user can do anyway. */
-    private static final Set<Action> OF_FILE_OWNER = Set.of(Action.SET_UP_NODE, Action.INVITE_NODE);
-
-    /** What a change is about, for the audit log. */
-    public record Change(String target, String before, String after) {}
 
     private final AuditStore audit;
     private final Accounts accounts;
@@ -125,7 +119,7 @@ public final class ActionGuard {
 
     private boolean permits(Session session, Action action, Role least) {
         return role(session).includes(least)
-                || (session.isLocal() && OF_FILE_OWNER.contains(action));
+                || (session.isLocal() && action.isAllowedForLocalUser());
     }
 
     private void check(Session session, Action action, Role least) {

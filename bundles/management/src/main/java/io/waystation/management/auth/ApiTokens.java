@@ -1,26 +1,31 @@
 package io.waystation.management.auth;
 
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.Role;
-import io.waystation.management.auth.ActionGuard.Change;
-import io.waystation.management.service.Operator;
 
 import java.util.List;
 
 /** Manages API tokens on behalf of one operator. Thread-safe. */
 public final class ApiTokens {
-    private final Operator operator;
+
+    public static final Action SEE_API_TOKENS = Action.of("SEE_API_TOKENS", Role.ADMINISTRATOR);
+    public static final Action CREATE_API_TOKEN = Action.of("CREATE_API_TOKEN", Role.ADMINISTRATOR);
+    public static final Action REVOKE_API_TOKEN = Action.of("REVOKE_API_TOKEN", Role.ADMINISTRATOR);
+
+    private final ActionContext context;
     private final ApiTokenStore store;
 
-    public ApiTokens(Operator operator, ApiTokenStore store) {
-        this.operator = operator;
+    public ApiTokens(ActionContext context, ApiTokenStore store) {
+        this.context = context;
         this.store = store;
     }
 
     /** Returns all tokens, by name. */
     public List<ApiToken> list() {
-        return operator.read(Action.SEE_API_TOKENS, store::list);
+        return context.read(SEE_API_TOKENS, store::list);
     }
 
     /**
@@ -30,13 +35,13 @@ public final class ApiTokens {
      *     is taken
      */
     public String create(String name, Role role) {
-        return operator.answer(
-                Action.CREATE_API_TOKEN,
+        return context.apply(
+                CREATE_API_TOKEN,
                 new Change(name, "", role.name()),
                 () ->
                         store.create(
                                 new ApiToken(
-                                        name, role, operator.name(), System.currentTimeMillis())));
+                                        name, role, context.user(), System.currentTimeMillis())));
     }
 
     /**
@@ -45,7 +50,6 @@ public final class ApiTokens {
      * @throws ManagementException NOT_FOUND if there is none of that name
      */
     public void revoke(String name) {
-        operator.change(
-                Action.REVOKE_API_TOKEN, new Change(name, "", ""), () -> store.revoke(name));
+        context.change(REVOKE_API_TOKEN, new Change(name, "", ""), () -> store.revoke(name));
     }
 }

@@ -1,21 +1,26 @@
 package io.waystation.management.auth;
 
 import io.waystation.management.Action;
-import io.waystation.management.auth.ActionGuard.Change;
-import io.waystation.management.service.Operator;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
+import io.waystation.management.Role;
 
 import java.util.List;
 
 /** Who is signed in to this node, for one operator. Any thread. */
 public final class Sessions {
 
-    private final Operator operator;
+    public static final Action SEE_SESSIONS = Action.of("SEE_SESSIONS", Role.ADMINISTRATOR);
+    public static final Action END_SESSION = Action.of("END_SESSION", Role.ADMINISTRATOR);
+
+    private final ActionContext context;
     private final Session own;
     private final ActionGuard gate;
     private final SessionRegistry registry;
 
-    public Sessions(Operator operator, Session own, ActionGuard gate, SessionRegistry registry) {
-        this.operator = operator;
+    public Sessions(
+            ActionContext context, Session own, ActionGuard gate, SessionRegistry registry) {
+        this.context = context;
         this.own = own;
         this.gate = gate;
         this.registry = registry;
@@ -23,8 +28,8 @@ public final class Sessions {
 
     /** In the order in which they began. */
     public List<OpenSession> list() {
-        return operator.read(
-                Action.SEE_SESSIONS,
+        return context.read(
+                SEE_SESSIONS,
                 () -> registry.list().stream().filter(gate::isGood).map(this::seen).toList());
     }
 
@@ -40,8 +45,8 @@ public final class Sessions {
 
     /** Ends a session at once: whoever it is has to sign in again. */
     public void end(OpenSession seen) {
-        operator.change(
-                Action.END_SESSION,
+        context.change(
+                END_SESSION,
                 new Change(seen.who(), "from=" + seen.from(), ""),
                 () -> registry.end(registry.find(seen.id())));
     }

@@ -1,45 +1,52 @@
 package io.waystation.management.auth;
 
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.Role;
-import io.waystation.management.auth.ActionGuard.Change;
-import io.waystation.management.service.Operator;
 
 import java.util.List;
 
 /** Who can sign in, for one operator. Any thread. */
 public final class Users {
 
-    private final Operator operator;
+    public static final Action CHANGE_PASSWORD = Action.of("CHANGE_PASSWORD", Role.VIEWER);
+
+    public static final Action SEE_USERS = Action.of("SEE_USERS", Role.ADMINISTRATOR);
+    public static final Action ADD_USER = Action.of("ADD_USER", Role.ADMINISTRATOR);
+    public static final Action CHANGE_ROLE = Action.of("CHANGE_ROLE", Role.ADMINISTRATOR);
+    public static final Action REMOVE_USER = Action.of("REMOVE_USER", Role.ADMINISTRATOR);
+
+    private final ActionContext context;
     private final Accounts accounts;
 
-    public Users(Operator operator, Accounts accounts) {
-        this.operator = operator;
+    public Users(ActionContext context, Accounts accounts) {
+        this.context = context;
         this.accounts = accounts;
     }
 
     /** By name. */
     public List<User> list() {
-        return operator.read(Action.SEE_USERS, accounts::list);
+        return context.read(SEE_USERS, accounts::list);
     }
 
     public void add(String name, Role role, String password) {
-        operator.change(
-                Action.ADD_USER,
+        context.change(
+                ADD_USER,
                 new Change(name, "", role.name()),
                 () -> accounts.add(name, role, password));
     }
 
     /** Ends the user's sessions, too. The last administrator stays one. */
     public void changeRole(User seen, Role role) {
-        operator.change(
-                Action.CHANGE_ROLE,
+        context.change(
+                CHANGE_ROLE,
                 new Change(seen.name(), seen.role().name(), role.name()),
                 () -> accounts.changeRole(seen, role));
     }
 
     /** The last administrator stays. */
     public void remove(String name) {
-        operator.change(Action.REMOVE_USER, new Change(name, "", ""), () -> accounts.remove(name));
+        context.change(REMOVE_USER, new Change(name, "", ""), () -> accounts.remove(name));
     }
 }

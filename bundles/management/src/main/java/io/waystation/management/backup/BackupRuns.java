@@ -1,9 +1,9 @@
 package io.waystation.management.backup;
 
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.auth.ActionGuard;
-import io.waystation.management.auth.ActionGuard.Change;
 import io.waystation.management.auth.Session;
 import io.waystation.management.backup.BackupRun.Kind;
 import io.waystation.management.state.KeyValueCache;

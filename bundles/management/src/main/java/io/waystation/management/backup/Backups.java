@@ -1,12 +1,13 @@
 package io.waystation.management.backup;
 
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.auth.Session;
 import io.waystation.management.cluster.Nodes;
-import io.waystation.management.service.Operator;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.store.StoredBackup;
@@ -23,13 +24,19 @@ import java.util.stream.Stream;
 /** Backups of the broker groups of this node, for one operator. Any thread. */
 public final class Backups {
 
+    public static final Action SEE_BACKUPS = Action.of("SEE_BACKUPS", Role.VIEWER);
+    public static final Action CREATE_BACKUP = Action.of("CREATE_BACKUP", Role.OPERATOR);
+    public static final Action CHECK_BACKUP = Action.of("CHECK_BACKUP", Role.OPERATOR);
+    public static final Action RESTORE_BACKUP =
+            Action.of("RESTORE_BACKUP", Role.ADMINISTRATOR).previewedBy(Role.ADMINISTRATOR);
+
     /** Instead of a group's name. */
     public static final String ALL = "all";
 
     /** A replica of several is rebuilt from the others; what restores a backup would not know. */
     public static final String STRATEGY = "single";
 
-    private final Operator operator;
+    private final ActionContext context;
     private final Session session;
     private final BackupRuns runs;
     private final Nodes.Self self;
@@ -39,8 +46,8 @@ public final class Backups {
      * @param data of this node
      */
     public Backups(
-            Operator operator, Session session, BackupRuns runs, Nodes.Self self, Path data) {
-        this.operator = operator;
+            ActionContext context, Session session, BackupRuns runs, Nodes.Self self, Path data) {
+        this.context = context;
         this.session = session;
         this.runs = runs;
         this.self = self;
@@ -49,7 +56,7 @@ public final class Backups {
 
     /** Those of this life of the node that were begun last, the oldest first. */
     public List<BackupRun> list() {
-        return operator.read(Action.SEE_BACKUPS, runs::list);
+        return context.read(SEE_BACKUPS, runs::list);
     }
 
     /**
@@ -61,8 +68,8 @@ public final class Backups {
      *     group on this node, CONFLICT while another is under way
      */
     public List<BackupRun> create(String group, String folder) {
-        return operator.answer(
-                Action.CREATE_BACKUP,
+        return context.apply(
+                CREATE_BACKUP,
                 new Change(group, "", folder),
                 () -> runs.begin(groups(group), absolute(folder), session));
     }
@@ -85,10 +92,8 @@ public final class Backups {
      *     way
      */
     public List<BackupRun> check(String folder) {
-        return operator.answer(
-                Action.CHECK_BACKUP,
-                new Change(folder, "", ""),
-                () -> runs.check(found(folder), session));
+        return context.apply(
+                CHECK_BACKUP, new Change(folder, "", ""), () -> runs.check(found(folder), session));
     }
 
     private List<StoredBackup> found(String folder) {
@@ -106,7 +111,7 @@ public final class Backups {
      * @throws ManagementException INVALID when there is no backup
      */
     public RestorePlan previewRestore(String folder) {
-        return operator.preview(Action.RESTORE_BACKUP, () -> plan(folder));
+        return context.preview(RESTORE_BACKUP, () -> plan(folder));
     }
 
     private RestorePlan plan(String folder) {
@@ -143,8 +148,8 @@ public final class Backups {
      * @throws ManagementException INVALID with the obstacle
      */
     public void restore(String folder, String confirmation) {
-        operator.change(
-                Action.RESTORE_BACKUP,
+        context.change(
+                RESTORE_BACKUP,
                 new Change(confirmation, "", folder),
                 () -> {
                     RestorePlan planned = plan(folder);

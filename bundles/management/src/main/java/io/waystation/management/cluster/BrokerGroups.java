@@ -4,13 +4,14 @@ import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerView;
 import io.waystation.controller.Election;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.config.ClusterConfiguration;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.GroupReader;
-import io.waystation.management.service.Operator;
 import io.waystation.management.state.Controller;
 import io.waystation.spi.GroupName;
 
@@ -25,12 +26,23 @@ import java.util.function.Supplier;
 /** Broker groups of the cluster, for one operator. Any thread. */
 public final class BrokerGroups {
 
+    public static final Action HAND_OVER =
+            Action.of("HAND_OVER", Role.OPERATOR).previewedBy(Role.VIEWER);
+    public static final Action ELECT_UNCLEAN =
+            Action.of("ELECT_UNCLEAN", Role.OPERATOR).previewedBy(Role.VIEWER);
+    public static final Action ADD_REPLICA =
+            Action.of("ADD_REPLICA", Role.OPERATOR).previewedBy(Role.VIEWER);
+    public static final Action REMOVE_REPLICA =
+            Action.of("REMOVE_REPLICA", Role.OPERATOR).previewedBy(Role.VIEWER);
+
+    public static final Action SEE_BROKER_GROUPS = Action.of("SEE_BROKER_GROUPS", Role.VIEWER);
+
     /** More than a replica takes that gives its mastership to one that is in sync. */
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Operator operator;
+    private final ActionContext context;
     private final GroupReader reader;
     private final Controller controller;
     private final ClusterConfiguration configuration;
@@ -40,12 +52,12 @@ public final class BrokerGroups {
      * @param nodes of the cluster that are known now
      */
     public BrokerGroups(
-            Operator operator,
+            ActionContext context,
             GroupReader reader,
             Controller controller,
             ClusterConfiguration configuration,
             Supplier<Set<String>> nodes) {
-        this.operator = operator;
+        this.context = context;
         this.reader = reader;
         this.controller = controller;
         this.configuration = configuration;
@@ -54,7 +66,7 @@ public final class BrokerGroups {
 
     /** By name. */
     public List<BrokerGroup> list() {
-        return operator.read(Action.SEE_BROKER_GROUPS, () -> reader.read().groups());
+        return context.read(SEE_BROKER_GROUPS, () -> reader.read().groups());
     }
 
     /**
@@ -63,7 +75,7 @@ public final class BrokerGroups {
      * @throws ManagementException NOT_FOUND when there is none of that name
      */
     public BrokerGroup get(String name) {
-        return operator.read(Action.SEE_BROKER_GROUPS, () -> current(name));
+        return context.read(SEE_BROKER_GROUPS, () -> current(name));
     }
 
     private BrokerGroup current(String name) {
@@ -86,8 +98,8 @@ public final class BrokerGroups {
      * @throws ManagementException NOT_FOUND when there is no such group
      */
     public List<RoleChange> history(String name) {
-        return operator.read(
-                Action.SEE_BROKER_GROUPS,
+        return context.read(
+                SEE_BROKER_GROUPS,
                 () -> {
                     GroupReader.Reading reading = reader.read();
                     BrokerGroup group = find(reading, name);
@@ -104,7 +116,7 @@ public final class BrokerGroups {
      * meets the change is refused with a retryable code, and its retry reaches the new master.
      */
     public HandOver previewHandOver(String group, String node) {
-        return operator.preview(Action.HAND_OVER, () -> HandOver.of(current(group), node));
+        return context.preview(HAND_OVER, () -> HandOver.of(current(group), node));
     }
 
     /**
@@ -120,15 +132,15 @@ public final class BrokerGroups {
     }
 
     BrokerGroup handOver(String group, String node, Election.Cause cause) {
-        return operator.answer(
-                Action.HAND_OVER,
+        return context.apply(
+                HAND_OVER,
                 new Change(group, "", "master=" + node),
                 () -> {
                     BrokerGroup before = current(group);
                     HandOver planned = HandOver.of(before, node);
                     planned.check();
                     BrokerGroup after = carryOut(before, planned);
-                    controller.explain(after, cause);
+                    controller.explain(after.name(), after.term(), cause);
                     return after;
                 });
     }
@@ -140,7 +152,7 @@ public final class BrokerGroups {
      * @param node that shall be master; empty for the one that has most
      */
     public UncleanElection previewUncleanElection(String group, String node) {
-        return operator.preview(Action.ELECT_UNCLEAN, () -> unclean(group, node));
+        return context.preview(ELECT_UNCLEAN, () -> unclean(group, node));
     }
 
     private UncleanElection unclean(String group, String node) {
@@ -163,20 +175,20 @@ public final class BrokerGroups {
      *     it did not come about
      */
     public BrokerGroup electUnclean(String group, String node) {
-        return operator.answer(
-                Action.ELECT_UNCLEAN,
+        return context.apply(
+                ELECT_UNCLEAN,
                 new Change(group, "", "unclean election" + (node.isEmpty() ? "" : " of " + node)),
                 () -> {
                     UncleanElection planned = unclean(group, node);
                     planned.check();
-                    controller.elect(planned);
+                    controller.elect(planned.group(), planned.version(), planned.to());
                     return current(group);
                 });
     }
 
     private BrokerGroup carryOut(BrokerGroup group, HandOver planned) {
         if (group.knowledge() == BrokerGroup.Knowledge.SELF_ELECTED) {
-            controller.orderHandOver(planned);
+            controller.orderHandOver(planned.group(), planned.from(), planned.to());
             return awaitMaster(planned);
         }
         controller.handOver(planned.group(), planned.to());
@@ -189,13 +201,12 @@ public final class BrokerGroups {
      * @param node empty: the one that fits best
      */
     public ReplicaChange previewAddReplica(String group, String node) {
-        return operator.preview(Action.ADD_REPLICA, () -> adding(reader.read(), group, node));
+        return context.preview(ADD_REPLICA, () -> adding(reader.read(), group, node));
     }
 
     /** What it takes to take the replica of a group from a node. */
     public ReplicaChange previewRemoveReplica(String group, String node) {
-        return operator.preview(
-                Action.REMOVE_REPLICA, () -> ReplicaChange.removing(current(group), node));
+        return context.preview(REMOVE_REPLICA, () -> ReplicaChange.removing(current(group), node));
     }
 
     private ReplicaChange adding(GroupReader.Reading reading, String name, String node) {
@@ -225,8 +236,8 @@ public final class BrokerGroups {
      *     configuration document was changed meanwhile; FAILED when it takes longer
      */
     public BrokerGroup addReplica(String group, String node) {
-        return operator.answer(
-                Action.ADD_REPLICA,
+        return context.apply(
+                ADD_REPLICA,
                 new Change(group, "", "replica on " + (node.isEmpty() ? "any node" : node)),
                 () -> {
                     GroupReader.Reading reading = reader.read();
@@ -242,8 +253,8 @@ public final class BrokerGroups {
      * @throws ManagementException as {@link #addReplica}
      */
     public BrokerGroup removeReplica(String group, String node) {
-        return operator.answer(
-                Action.REMOVE_REPLICA,
+        return context.apply(
+                REMOVE_REPLICA,
                 new Change(group, "replica on " + node, ""),
                 () -> {
                     GroupReader.Reading reading = reader.read();

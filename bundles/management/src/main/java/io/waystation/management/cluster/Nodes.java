@@ -4,15 +4,16 @@ import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerView;
 import io.waystation.controller.Election;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.cluster.Node.State;
 import io.waystation.management.config.ClusterConfiguration;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Replica;
-import io.waystation.management.service.Operator;
 import io.waystation.spi.NodeId;
 
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,14 @@ import java.util.function.Supplier;
 /** Nodes of the cluster, for one operator. Any thread. */
 public final class Nodes {
 
+    public static final Action SEE_NODES = Action.of("SEE_NODES", Role.VIEWER);
+
+    public static final Action DRAIN_NODE =
+            Action.of("DRAIN_NODE", Role.OPERATOR).previewedBy(Role.VIEWER);
+    public static final Action UNDRAIN_NODE = Action.of("UNDRAIN_NODE", Role.OPERATOR);
+    public static final Action RESTART_NODE =
+            Action.of("RESTART_NODE", Role.OPERATOR).previewedBy(Role.VIEWER);
+
     private static final String BROKER = "broker";
 
     /** More than the controller takes for two tries at each group. */
@@ -35,7 +44,7 @@ public final class Nodes {
 
     private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final Operator operator;
+    private final ActionContext context;
     private final GroupReader reader;
     private final BrokerGroups groups;
     private final ClusterConfiguration configuration;
@@ -66,13 +75,13 @@ public final class Nodes {
     }
 
     public Nodes(
-            Operator operator,
+            ActionContext context,
             GroupReader reader,
             BrokerGroups groups,
             ClusterConfiguration configuration,
             RestartCoordinator restarts,
             Self self) {
-        this.operator = operator;
+        this.context = context;
         this.reader = reader;
         this.groups = groups;
         this.configuration = configuration;
@@ -82,8 +91,8 @@ public final class Nodes {
 
     /** By name. */
     public List<Node> list() {
-        return operator.read(
-                Action.SEE_NODES,
+        return context.read(
+                SEE_NODES,
                 () -> {
                     GroupReader.Reading reading = reader.read();
                     return self.addresses().entrySet().stream()
@@ -160,7 +169,7 @@ public final class Nodes {
      */
     public List<HandOver> previewDrain(String node) {
         check(node);
-        return operator.preview(Action.DRAIN_NODE, () -> Drain.plan(reader.read().groups(), node));
+        return context.preview(DRAIN_NODE, () -> Drain.plan(reader.read().groups(), node));
     }
 
     /**
@@ -174,8 +183,8 @@ public final class Nodes {
      */
     public List<HandOver> drain(String node) {
         check(node);
-        return operator.answer(
-                Action.DRAIN_NODE,
+        return context.apply(
+                DRAIN_NODE,
                 new Change(node, "", "drained"),
                 () -> {
                     GroupReader.Reading reading = reader.read();
@@ -195,8 +204,8 @@ public final class Nodes {
      */
     public void undrain(String node) {
         check(node);
-        operator.change(
-                Action.UNDRAIN_NODE,
+        context.change(
+                UNDRAIN_NODE,
                 new Change(node, "drained", ""),
                 () ->
                         configuration.changeFor(
@@ -211,8 +220,7 @@ public final class Nodes {
      */
     public List<RestartEffect> previewRestart(String node) {
         check(node);
-        return operator.preview(
-                Action.RESTART_NODE, () -> RestartEffect.of(reader.read().groups(), node));
+        return context.preview(RESTART_NODE, () -> RestartEffect.of(reader.read().groups(), node));
     }
 
     /**
@@ -224,10 +232,10 @@ public final class Nodes {
      */
     public void restart(String node) {
         check(node);
-        operator.change(
-                Action.RESTART_NODE,
+        context.change(
+                RESTART_NODE,
                 new Change(node, "", ""),
-                () -> restarts.restart(node, operator.name()));
+                () -> restarts.restart(node, context.user()));
     }
 
     private List<HandOver> awaitDrained(List<HandOver> planned, String node) {

@@ -3,11 +3,12 @@ package io.waystation.management.cluster;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerView;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.config.ClusterConfiguration;
-import io.waystation.management.service.Operator;
 import io.waystation.management.state.Controller;
 import io.waystation.spi.NodeId;
 
@@ -25,12 +26,17 @@ import java.util.stream.Collectors;
 /** Nodes that vote in the controller, for one operator. Any thread. */
 public final class Voters {
 
+    public static final Action ADD_VOTER =
+            Action.of("ADD_VOTER", Role.OPERATOR).previewedBy(Role.VIEWER);
+    public static final Action REMOVE_VOTER =
+            Action.of("REMOVE_VOTER", Role.OPERATOR).previewedBy(Role.VIEWER);
+
     /** Each voter more or less takes two or three seconds. */
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final Operator operator;
+    private final ActionContext context;
     private final Controller controller;
     private final ClusterConfiguration configuration;
     private final Supplier<Set<String>> cluster;
@@ -39,11 +45,11 @@ public final class Voters {
      * @param cluster all nodes
      */
     public Voters(
-            Operator operator,
+            ActionContext context,
             Controller controller,
             ClusterConfiguration configuration,
             Supplier<Set<String>> cluster) {
-        this.operator = operator;
+        this.context = context;
         this.controller = controller;
         this.configuration = configuration;
         this.cluster = cluster;
@@ -51,7 +57,7 @@ public final class Voters {
 
     /** Those that vote, and those that shall. */
     public List<Voter> list() {
-        return operator.read(Action.SEE_NODES, () -> list(view()));
+        return context.read(Nodes.SEE_NODES, () -> list(view()));
     }
 
     private static List<Voter> list(ControllerView view) {
@@ -85,13 +91,12 @@ public final class Voters {
 
     /** What it means that some nodes more vote. */
     public VoterChange previewAdd(List<String> nodes) {
-        return operator.preview(Action.ADD_VOTER, () -> adding(view(), nodes));
+        return context.preview(ADD_VOTER, () -> adding(view(), nodes));
     }
 
     /** What it means that some nodes do not vote any more. */
     public VoterChange previewRemove(List<String> nodes) {
-        return operator.preview(
-                Action.REMOVE_VOTER, () -> VoterChange.removing(wanted(view()), nodes));
+        return context.preview(REMOVE_VOTER, () -> VoterChange.removing(wanted(view()), nodes));
     }
 
     private VoterChange adding(ControllerView view, List<String> nodes) {
@@ -106,8 +111,8 @@ public final class Voters {
      *     document was changed meanwhile, FAILED when it has not come about yet
      */
     public List<Voter> add(List<String> nodes) {
-        return operator.answer(
-                Action.ADD_VOTER,
+        return context.apply(
+                ADD_VOTER,
                 new Change(String.join(", ", nodes), "", "voter"),
                 () -> carryOut(view -> adding(view, nodes)));
     }
@@ -118,8 +123,8 @@ public final class Voters {
      * @throws ManagementException as {@link #add}
      */
     public List<Voter> remove(List<String> nodes) {
-        return operator.answer(
-                Action.REMOVE_VOTER,
+        return context.apply(
+                REMOVE_VOTER,
                 new Change(String.join(", ", nodes), "voter", ""),
                 () -> carryOut(view -> VoterChange.removing(wanted(view), nodes)));
     }

@@ -3,13 +3,14 @@ package io.waystation.management.cluster;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerView;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.config.ClusterConfiguration;
 import io.waystation.management.config.NetworkTable;
 import io.waystation.management.config.NodeNetworks;
-import io.waystation.management.service.Operator;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.ZoneNetworks;
@@ -22,19 +23,28 @@ import java.util.TreeMap;
 /** Zones of the cluster, for one operator. Any thread. */
 public final class Zones {
 
-    private final Operator operator;
+    public static final Action CHANGE_NETWORKS =
+            Action.of("CHANGE_NETWORKS", Role.OPERATOR).previewedBy(Role.VIEWER);
+
+    private final ActionContext context;
+    private final Nodes members;
     private final ClusterConfiguration configuration;
     private final NodeNetworks networks;
 
-    public Zones(Operator operator, ClusterConfiguration configuration, NodeNetworks networks) {
-        this.operator = operator;
+    public Zones(
+            ActionContext context,
+            Nodes members,
+            ClusterConfiguration configuration,
+            NodeNetworks networks) {
+        this.context = context;
+        this.members = members;
         this.configuration = configuration;
         this.networks = networks;
     }
 
     /** By name: those in which nodes stand, and those in which clients do, as this node knows. */
     public List<Zone> list() {
-        List<Node> nodes = operator.nodes().list();
+        List<Node> nodes = members.list();
         Map<String, List<String>> zones = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         nodes.forEach(node -> zones.put(node.zone(), List.of()));
         zones.putAll(networks.table().zones());
@@ -61,8 +71,7 @@ public final class Zones {
      * @throws ManagementException INVALID when one of them is something else
      */
     public Map<String, List<String>> previewNetworks(String zone, List<String> wanted) {
-        return operator.preview(
-                Action.CHANGE_NETWORKS, () -> changes(configuration.view(), zone, wanted));
+        return context.preview(CHANGE_NETWORKS, () -> changes(configuration.view(), zone, wanted));
     }
 
     /**
@@ -76,8 +85,8 @@ public final class Zones {
     public void changeNetworks(String zone, List<String> wanted) {
         List<String> had =
                 networks.table().zones().getOrDefault(ClientZones.canonical(zone), List.of());
-        operator.change(
-                Action.CHANGE_NETWORKS,
+        context.change(
+                CHANGE_NETWORKS,
                 new Change(zone, String.join(", ", had), String.join(", ", wanted)),
                 () -> {
                     ControllerView view = configuration.view();

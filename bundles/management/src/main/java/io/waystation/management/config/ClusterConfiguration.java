@@ -9,12 +9,13 @@ import io.waystation.controller.GroupRecord;
 import io.waystation.controller.ReplicaView;
 import io.waystation.controller.Revision;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.config.ConfigurationRevision.Difference;
 import io.waystation.management.connect.GroupReader;
-import io.waystation.management.service.Operator;
 import io.waystation.management.state.Controller;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
@@ -30,25 +31,29 @@ import java.util.stream.Collectors;
 /** The cluster's configuration document, for one operator. Any thread. */
 public final class ClusterConfiguration {
 
+    public static final Action SEE_CONFIGURATION = Action.of("SEE_CONFIGURATION", Role.VIEWER);
+    public static final Action CHANGE_CONFIGURATION =
+            Action.of("CHANGE_CONFIGURATION", Role.OPERATOR).previewedBy(Role.VIEWER);
+
     private static final String TARGET = "configuration";
 
-    private final Operator operator;
+    private final ActionContext context;
     private final Controller controller;
     private final String node;
 
     /**
      * @param node where the operator is signed in
      */
-    public ClusterConfiguration(Operator operator, Controller controller, String node) {
-        this.operator = operator;
+    public ClusterConfiguration(ActionContext context, Controller controller, String node) {
+        this.context = context;
         this.controller = controller;
         this.node = node;
     }
 
     /** What is wanted, and what is. */
     public ConfigurationState state() {
-        return operator.read(
-                Action.SEE_CONFIGURATION,
+        return context.read(
+                SEE_CONFIGURATION,
                 () -> {
                     ControllerView view = view();
                     List<ConfigurationState.Entry> entries = new ArrayList<>();
@@ -90,8 +95,8 @@ public final class ClusterConfiguration {
 
     /** The revisions that are kept, newest first. */
     public List<ConfigurationRevision> history() {
-        return operator.read(
-                Action.SEE_CONFIGURATION,
+        return context.read(
+                SEE_CONFIGURATION,
                 () -> revisions(view().state().configuration().history()).reversed());
     }
 
@@ -105,8 +110,8 @@ public final class ClusterConfiguration {
      * @throws ManagementException NOT_FOUND when one of them is not known any more
      */
     public List<Difference> difference(long from, long to) {
-        return operator.read(
-                Action.SEE_CONFIGURATION,
+        return context.read(
+                SEE_CONFIGURATION,
                 () -> {
                     Configuration now = view().state().configuration();
                     return ConfigurationRevision.differences(
@@ -121,8 +126,8 @@ public final class ClusterConfiguration {
      * @throws ManagementException INVALID when it cannot be
      */
     public ConfigurationPlan plan(Map<String, String> changes) {
-        return operator.preview(
-                Action.CHANGE_CONFIGURATION,
+        return context.preview(
+                CHANGE_CONFIGURATION,
                 () -> {
                     ControllerView view = view();
                     Map<String, String> wanted =
@@ -141,8 +146,8 @@ public final class ClusterConfiguration {
      * @throws ManagementException NOT_FOUND when that revision is not known any more
      */
     public ConfigurationPlan planRollBack(long toRevision) {
-        return operator.preview(
-                Action.CHANGE_CONFIGURATION,
+        return context.preview(
+                CHANGE_CONFIGURATION,
                 () -> {
                     ControllerView view = view();
                     return plan(view, valuesAt(view.state().configuration(), toRevision));
@@ -205,8 +210,8 @@ public final class ClusterConfiguration {
         changes.forEach(
                 (key, value) ->
                         wanted.put(key, Optional.of(value).filter(text -> !text.isEmpty())));
-        return operator.answer(
-                Action.CHANGE_CONFIGURATION,
+        return context.apply(
+                CHANGE_CONFIGURATION,
                 new Change(TARGET, "revision " + seenRevision, new TreeMap<>(changes).toString()),
                 () -> replace(seenRevision, wanted));
     }
@@ -248,8 +253,8 @@ public final class ClusterConfiguration {
      * @throws ManagementException as {@link #change}
      */
     public long rollBack(long seenRevision, long toRevision) {
-        return operator.answer(
-                Action.CHANGE_CONFIGURATION,
+        return context.apply(
+                CHANGE_CONFIGURATION,
                 new Change(TARGET, "revision " + seenRevision, "as revision " + toRevision),
                 () ->
                         revision(
@@ -277,7 +282,7 @@ public final class ClusterConfiguration {
 
     /** Each node has accounts of its own. */
     private String author() {
-        return operator.name() + " at " + node;
+        return context.user() + " at " + node;
     }
 
     /**

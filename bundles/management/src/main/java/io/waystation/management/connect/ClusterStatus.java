@@ -1,5 +1,8 @@
 package io.waystation.management.connect;
 
+import io.waystation.management.Action;
+import io.waystation.management.Role;
+
 import java.util.List;
 import java.util.Map;
 
@@ -9,6 +12,8 @@ import java.util.Map;
  * @param nameServers as clients are given them
  */
 public record ClusterStatus(String nameServers, List<Group> groups) {
+
+    public static final Action SEE_CLUSTER = Action.of("SEE_CLUSTER", Role.VIEWER);
 
     /**
      * A broker group.

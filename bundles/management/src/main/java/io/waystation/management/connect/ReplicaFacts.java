@@ -1,6 +1,5 @@
 package io.waystation.management.connect;
 
-import io.waystation.management.alert.Alarm;
 import io.waystation.management.connect.Replica.State;
 import io.waystation.spi.Term;
 import io.waystation.spi.alarm.ReplicaAlarm;
@@ -64,7 +63,7 @@ public record ReplicaFacts(String address, Map<String, String> facts) {
         return ReplicaAlarm.listIn(facts).stream()
                 .anyMatch(
                         alarm ->
-                                alarm.kind().equals(Alarm.Kind.REPLICA_DIVERGED.name())
+                                alarm.kind().equals("REPLICA_DIVERGED")
                                         && alarm.subject().equals(node()));
     }
 

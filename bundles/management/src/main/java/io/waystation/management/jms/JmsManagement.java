@@ -2,11 +2,13 @@ package io.waystation.management.jms;
 
 import io.waystation.client.WaystationException;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.connect.Cluster;
-import io.waystation.management.service.Operator;
+import io.waystation.management.messaging.Messages;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
@@ -27,11 +29,24 @@ import java.util.function.Function;
 
 /** Manages JMS destinations, subscriptions and transactions for one operator. Thread-safe. */
 public final class JmsManagement {
-    private final Operator operator;
+
+    public static final Action SEE_JMS = Action.of("SEE_JMS", Role.VIEWER);
+    public static final Action PUT_JMS_DESTINATION =
+            Action.of("PUT_JMS_DESTINATION", Role.OPERATOR);
+    public static final Action DELETE_JMS_DESTINATION =
+            Action.of("DELETE_JMS_DESTINATION", Role.OPERATOR);
+    public static final Action PURGE_JMS_MESSAGES = Action.of("PURGE_JMS_MESSAGES", Role.OPERATOR);
+    public static final Action MOVE_JMS_MESSAGES = Action.of("MOVE_JMS_MESSAGES", Role.OPERATOR);
+    public static final Action DELETE_JMS_SUBSCRIPTION =
+            Action.of("DELETE_JMS_SUBSCRIPTION", Role.OPERATOR);
+    public static final Action RESOLVE_JMS_TRANSACTION =
+            Action.of("RESOLVE_JMS_TRANSACTION", Role.OPERATOR);
+
+    private final ActionContext context;
     private final Cluster cluster;
 
-    public JmsManagement(Operator operator, Cluster cluster) {
-        this.operator = operator;
+    public JmsManagement(ActionContext context, Cluster cluster) {
+        this.context = context;
         this.cluster = cluster;
     }
 
@@ -53,8 +68,8 @@ public final class JmsManagement {
      * @param settings by the names in {@link JmsDestination}; numbers are {@code Long}
      */
     public JmsDestination put(DestinationKind kind, String name, Map<String, Object> settings) {
-        operator.change(
-                Action.PUT_JMS_DESTINATION,
+        context.change(
+                PUT_JMS_DESTINATION,
                 change(kind, name, new TreeMap<>(settings).toString()),
                 () ->
                         call(
@@ -65,8 +80,8 @@ public final class JmsManagement {
 
     /** Deletes a destination with its messages. Fails with CONFLICT while it has consumers. */
     public void delete(DestinationKind kind, String name) {
-        operator.change(
-                Action.DELETE_JMS_DESTINATION,
+        context.change(
+                DELETE_JMS_DESTINATION,
                 change(kind, name, ""),
                 () -> call(JmsCommand.DELETE_DESTINATION, request(kind, name)));
     }
@@ -77,8 +92,8 @@ public final class JmsManagement {
      * @param cursor from the previous page; empty for the first
      */
     public JmsMessage.Page browse(String queue, String selector, String cursor) {
-        return operator.read(
-                Action.SEE_MESSAGES,
+        return context.read(
+                Messages.SEE_MESSAGES,
                 () -> {
                     JmsFields request =
                             request(DestinationKind.QUEUE, queue).with(JmsField.SELECTOR, selector);
@@ -98,16 +113,16 @@ public final class JmsManagement {
 
     /** Deletes the matching messages that no consumer holds, and returns their number. */
     public long purge(DestinationKind kind, String name, String selector) {
-        return operator.answer(
-                Action.PURGE_JMS_MESSAGES,
+        return context.apply(
+                PURGE_JMS_MESSAGES,
                 change(kind, name, "selector=" + selector),
                 () -> transfer(JmsCommand.PURGE, request(kind, name), selector));
     }
 
     /** Moves matching messages to an existing queue, and returns their number. */
     public long move(String queue, String target, String selector) {
-        return operator.answer(
-                Action.MOVE_JMS_MESSAGES,
+        return context.apply(
+                MOVE_JMS_MESSAGES,
                 change(DestinationKind.QUEUE, queue, "target=" + target + " selector=" + selector),
                 () ->
                         transfer(
@@ -120,8 +135,8 @@ public final class JmsManagement {
 
     /** Returns matching dead letters to where they failed, and returns their number. */
     public long retry(String queue, String selector) {
-        return operator.answer(
-                Action.MOVE_JMS_MESSAGES,
+        return context.apply(
+                MOVE_JMS_MESSAGES,
                 change(DestinationKind.QUEUE, queue, "retry selector=" + selector),
                 () -> transfer(JmsCommand.RETRY, request(DestinationKind.QUEUE, queue), selector));
     }
@@ -132,8 +147,8 @@ public final class JmsManagement {
 
     /** Deletes a durable subscription. Fails with CONFLICT while it has consumers. */
     public void unsubscribe(String id) {
-        operator.change(
-                Action.DELETE_JMS_SUBSCRIPTION,
+        context.change(
+                DELETE_JMS_SUBSCRIPTION,
                 new Change(id, "", ""),
                 () ->
                         call(
@@ -156,8 +171,8 @@ public final class JmsManagement {
                     case ROLLBACK -> JmsCommand.ROLLBACK_TRANSACTION;
                     case FORGET -> JmsCommand.FORGET_TRANSACTION;
                 };
-        operator.change(
-                Action.RESOLVE_JMS_TRANSACTION,
+        context.change(
+                RESOLVE_JMS_TRANSACTION,
                 new Change(xid, "", decision.name()),
                 () ->
                         call(
@@ -166,8 +181,8 @@ public final class JmsManagement {
     }
 
     private <T> List<T> list(JmsCommand command, JmsFields request, Function<JmsFields, T> read) {
-        return operator.read(
-                Action.SEE_JMS,
+        return context.read(
+                SEE_JMS,
                 () -> {
                     List<T> all = new ArrayList<>();
                     do {

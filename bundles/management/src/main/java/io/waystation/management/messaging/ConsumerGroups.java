@@ -3,13 +3,14 @@ package io.waystation.management.messaging;
 import io.waystation.client.Admin;
 import io.waystation.client.Puller;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.ConsumerGroup;
 import io.waystation.management.connect.Load;
-import io.waystation.management.service.Operator;
 import io.waystation.wire.body.ClientConnection;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.SubscriptionGroupConfig;
@@ -22,22 +23,28 @@ import java.util.Map;
 /** Consumer groups of the cluster, for one operator. Any thread. */
 public final class ConsumerGroups {
 
-    private final Operator operator;
+    public static final Action SEE_GROUPS = Action.of("SEE_GROUPS", Role.VIEWER);
+    public static final Action CREATE_GROUP = Action.of("CREATE_GROUP", Role.OPERATOR);
+    public static final Action DELETE_GROUP = Action.of("DELETE_GROUP", Role.OPERATOR);
+    public static final Action RESET_OFFSETS =
+            Action.of("RESET_OFFSETS", Role.OPERATOR).previewedBy(Role.OPERATOR);
+
+    private final ActionContext context;
     private final Cluster cluster;
 
-    public ConsumerGroups(Operator operator, Cluster cluster) {
-        this.operator = operator;
+    public ConsumerGroups(ActionContext context, Cluster cluster) {
+        this.context = context;
         this.cluster = cluster;
     }
 
     /** By name. */
     public List<ConsumerGroup> list() {
-        return operator.read(Action.SEE_GROUPS, cluster::groups);
+        return context.read(SEE_GROUPS, cluster::groups);
     }
 
     /** How many messages some groups have still to consume, and how many they do. */
     public Map<String, Load> loads(Collection<String> names) {
-        return operator.read(Action.SEE_GROUPS, () -> cluster.loads(names, Admin::groupCount));
+        return context.read(SEE_GROUPS, () -> cluster.loads(names, Admin::groupCount));
     }
 
     private boolean isThere(String name) {
@@ -46,8 +53,8 @@ public final class ConsumerGroups {
 
     /** How far it is in each queue, by topic. */
     public List<QueueProgress> progress(String group) {
-        return operator.read(
-                Action.SEE_GROUPS,
+        return context.read(
+                SEE_GROUPS,
                 () -> {
                     List<QueueProgress> queues = new ArrayList<>();
                     cluster.admin()
@@ -67,8 +74,8 @@ public final class ConsumerGroups {
 
     /** Its members that are connected: client id and address of each. */
     public List<String> members(String group) {
-        return operator.read(
-                Action.SEE_GROUPS,
+        return context.read(
+                SEE_GROUPS,
                 () ->
                         cluster.admin().members(group).stream()
                                 .map(ConsumerGroups::describe)
@@ -81,8 +88,8 @@ public final class ConsumerGroups {
 
     /** Makes a group on every broker group. */
     public void create(String group, int retriesMax) {
-        operator.change(
-                Action.CREATE_GROUP,
+        context.change(
+                CREATE_GROUP,
                 new Change(group, "", "retriesMax=" + retriesMax),
                 () -> {
                     if (retriesMax < 0) {
@@ -99,8 +106,8 @@ public final class ConsumerGroups {
 
     /** Deletes a group with its offsets. */
     public void delete(String group) {
-        operator.change(
-                Action.DELETE_GROUP,
+        context.change(
+                DELETE_GROUP,
                 new Change(group, "", ""),
                 () -> {
                     if (!isThere(group)) {
@@ -113,8 +120,8 @@ public final class ConsumerGroups {
 
     /** What a reset would do; changes nothing. */
     public List<OffsetMove> previewReset(String group, String topic, ResetTarget target) {
-        return operator.preview(
-                Action.RESET_OFFSETS,
+        return context.preview(
+                RESET_OFFSETS,
                 () -> {
                     Puller puller = cluster.client().puller(group);
                     List<OffsetMove> moves = new ArrayList<>();
@@ -146,8 +153,8 @@ public final class ConsumerGroups {
      *     longer where the preview found it
      */
     public void reset(String group, List<OffsetMove> moves) {
-        operator.change(
-                Action.RESET_OFFSETS,
+        context.change(
+                RESET_OFFSETS,
                 new Change(group, "", moves.toString()),
                 () -> {
                     if (!cluster.admin().members(group).isEmpty()) {

@@ -8,11 +8,12 @@ import io.waystation.client.Puller;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.client.WaystationException;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.connect.Cluster;
-import io.waystation.management.service.Operator;
 import io.waystation.wire.body.ConsumeOffset;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.message.Names;
@@ -26,6 +27,11 @@ import java.util.stream.Stream;
 /** Messages of the cluster, for one operator. Any thread. */
 public final class Messages {
 
+    public static final Action SEND_MESSAGE = Action.of("SEND_MESSAGE", Role.OPERATOR);
+    public static final Action RESEND_MESSAGE = Action.of("RESEND_MESSAGE", Role.OPERATOR);
+
+    public static final Action SEE_MESSAGES = Action.of("SEE_MESSAGES", Role.VIEWER);
+
     /** How many one search gives at most. */
     public static final int FOUND_MAX = 64;
 
@@ -35,11 +41,11 @@ public final class Messages {
     private static final String GROUP = "waystation-console";
     private static final String SENDER = "waystation-console";
 
-    private final Operator operator;
+    private final ActionContext context;
     private final Cluster cluster;
 
-    public Messages(Operator operator, Cluster cluster) {
-        this.operator = operator;
+    public Messages(ActionContext context, Cluster cluster) {
+        this.context = context;
         this.cluster = cluster;
     }
 
@@ -92,14 +98,14 @@ public final class Messages {
     }
 
     private List<FoundMessage> found(Search search) {
-        return operator.read(
-                Action.SEE_MESSAGES, () -> search.run().stream().map(FoundMessage::of).toList());
+        return context.read(
+                SEE_MESSAGES, () -> search.run().stream().map(FoundMessage::of).toList());
     }
 
     /** How far the consumer groups of its topic are with a message, by name. */
     public List<Delivery> deliveries(FoundMessage message) {
-        return operator.read(
-                Action.SEE_MESSAGES,
+        return context.read(
+                SEE_MESSAGES,
                 () ->
                         cluster.admin().consumerGroups(message.topic()).stream()
                                 .map(group -> delivery(message, group))
@@ -134,8 +140,8 @@ public final class Messages {
      * @return its id
      */
     public String send(MessageDraft message) {
-        return operator.answer(
-                Action.SEND_MESSAGE,
+        return context.apply(
+                SEND_MESSAGE,
                 new Change(message.topic(), "", message.describe()),
                 () -> {
                     try (Producer producer = producer()) {
@@ -151,8 +157,8 @@ public final class Messages {
      * @return the new message's id
      */
     public String resend(FoundMessage stored, MessageDraft copy) {
-        return operator.answer(
-                Action.RESEND_MESSAGE,
+        return context.apply(
+                RESEND_MESSAGE,
                 new Change(stored.brokerId(), "", copy.describe()),
                 () -> {
                     try (Producer producer = producer()) {
@@ -176,8 +182,8 @@ public final class Messages {
      */
     public void resendAll(List<FoundMessage> stored) {
         String topics = stored.stream().map(FoundMessage::topic).distinct().toList().toString();
-        operator.change(
-                Action.RESEND_MESSAGE,
+        context.change(
+                RESEND_MESSAGE,
                 new Change(topics, "", "messages=" + stored.size()),
                 () -> {
                     int sent = 0;

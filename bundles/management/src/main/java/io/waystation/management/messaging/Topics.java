@@ -2,15 +2,17 @@ package io.waystation.management.messaging;
 
 import io.waystation.client.Admin;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.cluster.Zone;
+import io.waystation.management.cluster.Zones;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Load;
 import io.waystation.management.connect.Topic;
-import io.waystation.management.service.Operator;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.message.Names;
@@ -25,16 +27,26 @@ import java.util.TreeSet;
 /** Topics of the cluster, for one operator. Any thread. */
 public final class Topics {
 
+    public static final Action SEE_TOPICS = Action.of("SEE_TOPICS", Role.VIEWER);
+    public static final Action CREATE_TOPIC = Action.of("CREATE_TOPIC", Role.OPERATOR);
+    public static final Action CHANGE_TOPIC = Action.of("CHANGE_TOPIC", Role.OPERATOR);
+    public static final Action CHANGE_LOCAL_FIRST =
+            Action.of("CHANGE_LOCAL_FIRST", Role.OPERATOR).previewedBy(Role.VIEWER);
+    public static final Action DELETE_TOPIC =
+            Action.of("DELETE_TOPIC", Role.OPERATOR).previewedBy(Role.VIEWER);
+
     private static final int QUEUES_MAX = 1024;
 
-    private final Operator operator;
+    private final ActionContext context;
     private final Cluster cluster;
     private final GroupReader reader;
+    private final Zones zones;
 
-    public Topics(Operator operator, Cluster cluster, GroupReader reader) {
-        this.operator = operator;
+    public Topics(ActionContext context, Cluster cluster, GroupReader reader, Zones zones) {
+        this.context = context;
         this.cluster = cluster;
         this.reader = reader;
+        this.zones = zones;
     }
 
     /**
@@ -43,8 +55,8 @@ public final class Topics {
      * @param all the system's, retries and dead letters, too
      */
     public List<Topic> list(boolean all) {
-        return operator.read(
-                Action.SEE_TOPICS,
+        return context.read(
+                SEE_TOPICS,
                 () ->
                         cluster.topics().stream()
                                 .filter(topic -> all || isUsers(topic.name()))
@@ -52,24 +64,23 @@ public final class Topics {
     }
 
     public Optional<Topic> find(String name) {
-        return operator.read(Action.SEE_TOPICS, () -> current(name));
+        return context.read(SEE_TOPICS, () -> current(name));
     }
 
     /** How many messages would be lost with a topic. */
     public long previewDelete(String name) {
-        return operator.preview(
-                Action.DELETE_TOPIC, () -> cluster.admin().topicCount(name).messages());
+        return context.preview(DELETE_TOPIC, () -> cluster.admin().topicCount(name).messages());
     }
 
     /** How many messages some topics have, and how many come; without those that are gone. */
     public Map<String, Load> loads(Collection<String> names) {
-        return operator.read(Action.SEE_TOPICS, () -> cluster.loads(names, Admin::topicCount));
+        return context.read(SEE_TOPICS, () -> cluster.loads(names, Admin::topicCount));
     }
 
     /** How much of the traffic of topics that are local first stayed in its zone. */
     public List<ZoneTraffic> zoneTraffic() {
-        return operator.read(
-                Action.SEE_TOPICS,
+        return context.read(
+                SEE_TOPICS,
                 () ->
                         ZoneTraffic.of(
                                 reader.ask(Admin::zoneTraffic).values().stream()
@@ -83,8 +94,8 @@ public final class Topics {
 
     /** Makes a topic on every broker group. */
     public void create(Topic topic) {
-        operator.change(
-                Action.CREATE_TOPIC,
+        context.change(
+                CREATE_TOPIC,
                 new Change(topic.name(), "", topic.describe()),
                 () -> {
                     if (current(topic.name()).isPresent()) {
@@ -102,11 +113,11 @@ public final class Topics {
      * @throws ManagementException CONFLICT when it is no longer that
      */
     public void change(Topic seen, Topic wanted) {
-        change(Action.CHANGE_TOPIC, seen, wanted);
+        change(CHANGE_TOPIC, seen, wanted);
     }
 
     private void change(Action action, Topic seen, Topic wanted) {
-        operator.change(
+        context.change(
                 action,
                 new Change(wanted.name(), seen.describe(), wanted.describe()),
                 () -> {
@@ -128,12 +139,9 @@ public final class Topics {
 
     /** Zones of clients, each with the broker groups to which its producers would write. */
     public List<Zone> previewLocalFirst() {
-        return operator.preview(
-                Action.CHANGE_LOCAL_FIRST,
-                () ->
-                        operator.zones().list().stream()
-                                .filter(zone -> !zone.name().isEmpty())
-                                .toList());
+        return context.preview(
+                CHANGE_LOCAL_FIRST,
+                () -> zones.list().stream().filter(zone -> !zone.name().isEmpty()).toList());
     }
 
     /**
@@ -157,14 +165,14 @@ public final class Topics {
                         seen.writable(),
                         seen.ordered(),
                         isOn);
-        change(Action.CHANGE_LOCAL_FIRST, seen, wanted);
+        change(CHANGE_LOCAL_FIRST, seen, wanted);
         return wanted;
     }
 
     /** Deletes a topic with its messages. */
     public void delete(String name) {
-        operator.change(
-                Action.DELETE_TOPIC,
+        context.change(
+                DELETE_TOPIC,
                 new Change(name, "", ""),
                 () -> {
                     if (!isUsers(name) || current(name).isEmpty()) {
@@ -182,12 +190,12 @@ public final class Topics {
      * @throws ManagementException NOT_FOUND when there is no such topic or group
      */
     public List<TopicMove> previewSpread(String name, Set<String> groups) {
-        return operator.read(Action.SEE_TOPICS, () -> spread(groups).plan(name));
+        return context.read(SEE_TOPICS, () -> spread(groups).plan(name));
     }
 
     /** The same for all topics; what is left to be consumed is not looked at. */
     public List<TopicMove> previewSpread(Set<String> groups) {
-        return operator.read(Action.SEE_TOPICS, () -> spread(groups).plan(Topics::isUsers));
+        return context.read(SEE_TOPICS, () -> spread(groups).plan(Topics::isUsers));
     }
 
     /**
@@ -199,8 +207,8 @@ public final class Topics {
      */
     public List<TopicMove> spread(String name, Set<String> groups) {
         String to = groups.isEmpty() ? "all" : String.join("+", new TreeSet<>(groups));
-        return operator.answer(
-                Action.CHANGE_TOPIC,
+        return context.apply(
+                CHANGE_TOPIC,
                 new Change(name, "", "groups=" + to),
                 () -> {
                     checkName(name);

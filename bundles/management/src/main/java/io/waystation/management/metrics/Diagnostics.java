@@ -1,10 +1,11 @@
 package io.waystation.management.metrics;
 
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
-import io.waystation.management.service.Operator;
+import io.waystation.management.Role;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,6 +31,10 @@ import javax.management.ObjectName;
 /** What this node says and does: its log and its threads, for one operator. Any thread. */
 public final class Diagnostics {
 
+    public static final Action SEE_LOG = Action.of("SEE_LOG", Role.OPERATOR);
+    public static final Action EXPORT_LOG = Action.of("EXPORT_LOG", Role.OPERATOR);
+    public static final Action SEE_THREADS = Action.of("SEE_THREADS", Role.OPERATOR);
+
     /** The log that is being written, in the log folder. */
     public static final String LOG = "waystation.log";
 
@@ -40,14 +45,14 @@ public final class Diagnostics {
     private static final long READ_BYTES_MAX = 256 << 10;
     private static final long SEARCHED_BYTES_MAX = 4 << 20;
 
-    private final Operator operator;
+    private final ActionContext context;
     private final Path folder;
 
     /**
      * @param folder of the log
      */
-    public Diagnostics(Operator operator, Path folder) {
-        this.operator = operator;
+    public Diagnostics(ActionContext context, Path folder) {
+        this.context = context;
         this.folder = folder;
     }
 
@@ -57,8 +62,8 @@ public final class Diagnostics {
      * @param words each of which occurs in an entry, whether in capitals or not
      */
     public String tail(String words) {
-        return operator.read(
-                Action.SEE_LOG,
+        return context.read(
+                SEE_LOG,
                 () -> {
                     List<String> wanted =
                             Arrays.stream(words.toLowerCase(Locale.ROOT).strip().split("\\s+"))
@@ -102,7 +107,7 @@ public final class Diagnostics {
 
     /** Names of the log's files, the newest first. */
     public List<String> files() {
-        return operator.read(Action.SEE_LOG, this::names);
+        return context.read(SEE_LOG, this::names);
     }
 
     private List<String> names() {
@@ -124,8 +129,8 @@ public final class Diagnostics {
      * @throws ManagementException NOT_FOUND when there is no such file
      */
     public void export(String file, OutputStream out) {
-        operator.change(
-                Action.EXPORT_LOG,
+        context.change(
+                EXPORT_LOG,
                 new Change(file, "", ""),
                 () -> {
                     if (!names().contains(file)) {
@@ -146,8 +151,8 @@ public final class Diagnostics {
 
     /** What each thread does now, as {@code jcmd Thread.print} says it. */
     public String threads() {
-        return operator.read(
-                Action.SEE_THREADS,
+        return context.read(
+                SEE_THREADS,
                 () -> {
                     try {
                         return (String)

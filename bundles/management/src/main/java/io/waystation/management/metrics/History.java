@@ -1,7 +1,7 @@
 package io.waystation.management.metrics;
 
-import io.waystation.management.Action;
-import io.waystation.management.service.Operator;
+import io.waystation.management.ActionContext;
+import io.waystation.management.connect.ClusterStatus;
 
 /**
  * What was measured of the cluster, as this node has seen it since it has a console, for one
@@ -9,17 +9,17 @@ import io.waystation.management.service.Operator;
  */
 public final class History {
 
-    private final Operator operator;
+    private final ActionContext context;
     private final HistoryStore store;
 
-    public History(Operator operator, HistoryStore store) {
-        this.operator = operator;
+    public History(ActionContext context, HistoryStore store) {
+        this.context = context;
         this.store = store;
     }
 
     /** When the newest step of {@link #read} ends, ms since 1970: there is nothing new before. */
     public long endMs(Period period) {
-        return operator.read(Action.SEE_CLUSTER, () -> newestEndMs(period));
+        return context.read(ClusterStatus.SEE_CLUSTER, () -> newestEndMs(period));
     }
 
     private long newestEndMs(Period period) {
@@ -30,8 +30,8 @@ public final class History {
 
     /** All lines of the last hour, day or month. */
     public Timeline read(Period period) {
-        return operator.read(
-                Action.SEE_CLUSTER,
+        return context.read(
+                ClusterStatus.SEE_CLUSTER,
                 () ->
                         store.read(
                                 period.resolution(),

@@ -1,10 +1,11 @@
 package io.waystation.management.plugin;
 
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
-import io.waystation.management.service.Operator;
+import io.waystation.management.Role;
 import io.waystation.spi.file.DurableFiles;
 
 import org.osgi.framework.Bundle;
@@ -22,27 +23,35 @@ import java.util.Optional;
 /** Plugins of this node, for one operator. Any thread. */
 public final class Plugins {
 
-    private final Operator operator;
-    private final BundleContext context;
+    public static final Action SEE_PLUGINS = Action.of("SEE_PLUGINS", Role.VIEWER);
+    public static final Action INSTALL_PLUGIN =
+            Action.of("INSTALL_PLUGIN", Role.ADMINISTRATOR).previewedBy(Role.ADMINISTRATOR);
+    public static final Action START_PLUGIN = Action.of("START_PLUGIN", Role.ADMINISTRATOR);
+    public static final Action STOP_PLUGIN = Action.of("STOP_PLUGIN", Role.ADMINISTRATOR);
+    public static final Action REMOVE_PLUGIN = Action.of("REMOVE_PLUGIN", Role.ADMINISTRATOR);
+
+    private final ActionContext context;
+    private final BundleContext container;
     private final Path folder;
     private final PluginPanels panels;
 
     /**
      * @param folder of this node's own plugins, which the container watches
      */
-    public Plugins(Operator operator, BundleContext context, Path folder, PluginPanels panels) {
-        this.operator = operator;
+    public Plugins(
+            ActionContext context, BundleContext container, Path folder, PluginPanels panels) {
         this.context = context;
+        this.container = container;
         this.folder = folder;
         this.panels = panels;
     }
 
     /** What is installed from a plugin folder: the node's own or that of the installation. */
     public List<Plugin> list() {
-        return operator.read(
-                Action.SEE_PLUGINS,
+        return context.read(
+                SEE_PLUGINS,
                 () ->
-                        Arrays.stream(context.getBundles())
+                        Arrays.stream(container.getBundles())
                                 .flatMap(
                                         bundle -> file(bundle).map(f -> plugin(bundle, f)).stream())
                                 .toList());
@@ -52,7 +61,7 @@ public final class Plugins {
      * What plugins show of themselves now. One that fails or is slow is among them, and says so.
      */
     public List<PluginPanel> panels() {
-        return operator.read(Action.SEE_PLUGINS, panels::read);
+        return context.read(SEE_PLUGINS, panels::read);
     }
 
     /** What the container took from a watched folder it names by the file's address. */
@@ -99,7 +108,7 @@ public final class Plugins {
      * @throws ManagementException INVALID when it is no OSGi bundle
      */
     public PluginFile previewInstall(byte[] jar) {
-        return operator.preview(Action.INSTALL_PLUGIN, () -> PluginFile.read(jar));
+        return context.preview(INSTALL_PLUGIN, () -> PluginFile.read(jar));
     }
 
     /**
@@ -110,8 +119,8 @@ public final class Plugins {
      */
     public PluginFile install(byte[] jar) {
         PluginFile file = PluginFile.read(jar);
-        operator.change(
-                Action.INSTALL_PLUGIN,
+        context.change(
+                INSTALL_PLUGIN,
                 new Change(file.symbolicName(), "", file.version() + " sha256=" + file.sha256()),
                 () -> write(file, jar));
         return file;
@@ -128,12 +137,12 @@ public final class Plugins {
 
     /** Starts one that was stopped. */
     public void start(Plugin plugin) {
-        change(Action.START_PLUGIN, plugin, Bundle::start);
+        change(START_PLUGIN, plugin, Bundle::start);
     }
 
     /** Stops one, until it is started again or the node is. */
     public void stop(Plugin plugin) {
-        change(Action.STOP_PLUGIN, plugin, Bundle::stop);
+        change(STOP_PLUGIN, plugin, Bundle::stop);
     }
 
     private interface BundleChange {
@@ -141,7 +150,7 @@ public final class Plugins {
     }
 
     private void change(Action action, Plugin plugin, BundleChange change) {
-        operator.change(
+        context.change(
                 action,
                 new Change(plugin.symbolicName(), plugin.state(), ""),
                 () -> {
@@ -156,7 +165,7 @@ public final class Plugins {
 
     /** Only what comes from a plugin folder can be touched. */
     private Bundle bundle(Plugin plugin) {
-        return Optional.ofNullable(context.getBundle(plugin.id()))
+        return Optional.ofNullable(container.getBundle(plugin.id()))
                 .filter(bundle -> plugin.symbolicName().equals(bundle.getSymbolicName()))
                 .filter(bundle -> file(bundle).isPresent())
                 .orElseThrow(
@@ -168,8 +177,8 @@ public final class Plugins {
 
     /** Deletes its file; within a few seconds the container drops it. */
     public void remove(Plugin plugin) {
-        operator.change(
-                Action.REMOVE_PLUGIN,
+        context.change(
+                REMOVE_PLUGIN,
                 new Change(plugin.symbolicName(), plugin.version(), ""),
                 () -> {
                     Path file = file(bundle(plugin)).orElseThrow();

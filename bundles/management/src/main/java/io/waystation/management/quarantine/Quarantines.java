@@ -1,11 +1,12 @@
 package io.waystation.management.quarantine;
 
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.connect.Cluster;
-import io.waystation.management.service.Operator;
 import io.waystation.management.state.LocalBroker;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.replication.GroupQuarantines;
@@ -22,21 +23,28 @@ import java.util.function.Predicate;
  * Any thread.
  */
 public final class Quarantines {
+
+    public static final Action SEE_QUARANTINE = Action.of("SEE_QUARANTINE", Role.VIEWER);
+    public static final Action EXPORT_QUARANTINE = Action.of("EXPORT_QUARANTINE", Role.OPERATOR);
+    public static final Action REPUBLISH_QUARANTINE =
+            Action.of("REPUBLISH_QUARANTINE", Role.OPERATOR).previewedBy(Role.VIEWER);
+    public static final Action REMOVE_QUARANTINE = Action.of("REMOVE_QUARANTINE", Role.OPERATOR);
+
     private static final int EXPORTED_BYTES_MAX = 4 << 20;
 
-    private final Operator operator;
+    private final ActionContext context;
     private final Cluster cluster;
     private final LocalBroker broker;
 
-    public Quarantines(Operator operator, Cluster cluster, LocalBroker broker) {
-        this.operator = operator;
+    public Quarantines(ActionContext context, Cluster cluster, LocalBroker broker) {
+        this.context = context;
         this.cluster = cluster;
         this.broker = broker;
     }
 
     public List<QuarantinedTail> list() {
-        return operator.read(
-                Action.SEE_QUARANTINE,
+        return context.read(
+                SEE_QUARANTINE,
                 () -> ask(service -> service.list().stream().map(QuarantinedTail::of).toList()));
     }
 
@@ -47,7 +55,7 @@ public final class Quarantines {
      * @throws ManagementException NOT_FOUND when there is no such tail
      */
     public QuarantinedMessages messages(String id, long from) {
-        return operator.answer(Action.EXPORT_QUARANTINE, change(id, from), () -> read(id, from));
+        return context.apply(EXPORT_QUARANTINE, change(id, from), () -> read(id, from));
     }
 
     private QuarantinedMessages read(String id, long from) {
@@ -82,11 +90,9 @@ public final class Quarantines {
      */
     public Republished republish(String id, long from, boolean isPreview) {
         return isPreview
-                ? operator.preview(Action.REPUBLISH_QUARANTINE, () -> sendAgain(id, from, true))
-                : operator.answer(
-                        Action.REPUBLISH_QUARANTINE,
-                        change(id, from),
-                        () -> sendAgain(id, from, false));
+                ? context.preview(REPUBLISH_QUARANTINE, () -> sendAgain(id, from, true))
+                : context.apply(
+                        REPUBLISH_QUARANTINE, change(id, from), () -> sendAgain(id, from, false));
     }
 
     /**
@@ -120,8 +126,8 @@ public final class Quarantines {
      * @throws ManagementException NOT_FOUND when there is no such tail
      */
     public void remove(String id) {
-        operator.change(
-                Action.REMOVE_QUARANTINE,
+        context.change(
+                REMOVE_QUARANTINE,
                 new Change(id, "", ""),
                 () -> {
                     if (!ask(service -> service.remove(id))) {

@@ -2,11 +2,13 @@ package io.waystation.management.retention;
 
 import io.waystation.client.Admin;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard;
+import io.waystation.management.Role;
+import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.connect.Cluster;
-import io.waystation.management.service.Operator;
 import io.waystation.wire.body.BrokerData;
 
 /**
@@ -15,17 +17,23 @@ import io.waystation.wire.body.BrokerData;
  * no master or the master refuses.
  */
 public final class RetentionActions {
-    private final Operator operator;
+
+    public static final Action RELEASE_SPACE =
+            Action.of("RELEASE_SPACE", Role.OPERATOR).previewedBy(Role.VIEWER);
+    public static final Action RESUME_RETENTION =
+            Action.of("RESUME_RETENTION", Role.OPERATOR).previewedBy(Role.VIEWER);
+
+    private final ActionContext context;
     private final Cluster cluster;
 
-    public RetentionActions(Operator operator, Cluster cluster) {
-        this.operator = operator;
+    public RetentionActions(ActionContext context, Cluster cluster) {
+        this.context = context;
         this.cluster = cluster;
     }
 
     /** Returns the current state, which is also the preview of both actions. */
     public RetentionReport status(String group) {
-        return operator.read(Action.SEE_BROKER_GROUPS, () -> request(group, "status", 0));
+        return context.read(BrokerGroups.SEE_BROKER_GROUPS, () -> request(group, "status", 0));
     }
 
     /**
@@ -35,9 +43,9 @@ public final class RetentionActions {
      *     deleted
      */
     public RetentionReport release(String group, long position) {
-        return operator.answer(
-                Action.RELEASE_SPACE,
-                new ActionGuard.Change(group, "", "position " + position),
+        return context.apply(
+                RELEASE_SPACE,
+                new Change(group, "", "position " + position),
                 () -> {
                     if (position < 0) {
                         throw new ManagementException(
@@ -49,10 +57,8 @@ public final class RetentionActions {
 
     /** Confirms the clock, which ends a pause of age retention. */
     public RetentionReport resume(String group) {
-        return operator.answer(
-                Action.RESUME_RETENTION,
-                new ActionGuard.Change(group, "", ""),
-                () -> request(group, "resume", 0));
+        return context.apply(
+                RESUME_RETENTION, new Change(group, "", ""), () -> request(group, "resume", 0));
     }
 
     private RetentionReport request(String group, String action, long position) {

@@ -1,5 +1,6 @@
 package io.waystation.management.service;
 
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.acl.NodeAccess;
@@ -10,7 +11,6 @@ import io.waystation.management.alert.Notifier;
 import io.waystation.management.auth.Account;
 import io.waystation.management.auth.Accounts;
 import io.waystation.management.auth.ActionGuard;
-import io.waystation.management.auth.ActionGuard.Change;
 import io.waystation.management.auth.ApiToken;
 import io.waystation.management.auth.ApiTokenStore;
 import io.waystation.management.auth.Passwords;
@@ -25,8 +25,9 @@ import io.waystation.management.config.NodeNetworks;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.metrics.HistoryStore;
-import io.waystation.management.metrics.Monitoring;
+import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.plugin.PluginPanels;
+import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.setup.FormerStandaloneGroup;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalBroker;
@@ -61,6 +62,7 @@ import java.util.stream.Stream;
  */
 @Component(
         service = Management.class,
+        property = NodeCalls.HANDLER_PROPERTY,
         configurationPid = "io.waystation.node",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class Management {
@@ -115,6 +117,7 @@ public final class Management {
             @Reference NodeTransport transport,
             @Reference ClusterUpgrade upgrade,
             @Reference RestartCoordinator restarts,
+            @Reference NodeCalls nodeCalls,
             @Reference NodeAccess access,
             @Reference NodeNetworks networks) {
         this.settings = settings;
@@ -146,6 +149,7 @@ public final class Management {
                 new Operator.Parts(
                         self(settings, context),
                         restarts,
+                        nodeCalls,
                         upgrade,
                         gate,
                         sessions,

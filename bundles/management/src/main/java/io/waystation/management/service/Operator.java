@@ -1,6 +1,8 @@
 package io.waystation.management.service;
 
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.Role;
 import io.waystation.management.acl.ClientUsers;
@@ -16,6 +18,7 @@ import io.waystation.management.auth.ApiTokenStore;
 import io.waystation.management.auth.ApiTokens;
 import io.waystation.management.auth.ResumeToken;
 import io.waystation.management.auth.Session;
+import io.waystation.management.auth.SessionContext;
 import io.waystation.management.auth.SessionRegistry;
 import io.waystation.management.auth.Sessions;
 import io.waystation.management.auth.Users;
@@ -39,11 +42,12 @@ import io.waystation.management.messaging.Topics;
 import io.waystation.management.metrics.Diagnostics;
 import io.waystation.management.metrics.History;
 import io.waystation.management.metrics.HistoryStore;
-import io.waystation.management.metrics.Monitoring;
+import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.plugin.PluginPanels;
 import io.waystation.management.plugin.Plugins;
 import io.waystation.management.quarantine.Quarantines;
 import io.waystation.management.retention.RetentionActions;
+import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.setup.NodeSetup;
 import io.waystation.management.site.Sites;
 import io.waystation.management.state.Controller;
@@ -66,6 +70,7 @@ import java.util.function.Supplier;
 public final class Operator {
 
     private final Session session;
+    private final ActionContext context;
     private final ActionGuard gate;
     private final Cluster cluster;
     private final BrokerGroups brokerGroups;
@@ -99,45 +104,52 @@ public final class Operator {
     Operator(Session session, Parts parts) {
         this.session = session;
         gate = parts.gate();
+        context = new SessionContext(session, gate);
         cluster = parts.cluster();
         Controller controller = new Controller(parts.container());
         GroupReader reader = new GroupReader(cluster, controller);
-        configuration = new ClusterConfiguration(this, controller, parts.self().id());
-        zones = new Zones(this, configuration, parts.networks());
+        configuration = new ClusterConfiguration(context, controller, parts.self().id());
+
         Supplier<Set<String>> known = () -> parts.self().addresses().keySet();
-        brokerGroups = new BrokerGroups(this, reader, controller, configuration, known);
+        brokerGroups = new BrokerGroups(context, reader, controller, configuration, known);
         nodes =
                 new Nodes(
-                        this, reader, brokerGroups, configuration, parts.restarts(), parts.self());
+                        context,
+                        reader,
+                        brokerGroups,
+                        configuration,
+                        parts.restarts(),
+                        parts.self());
+        zones = new Zones(context, nodes, configuration, parts.networks());
         setup =
                 new NodeSetup(
-                        this,
+                        context,
                         controller,
                         new LocalSettings(parts.container()),
                         parts.self(),
                         parts.data());
-        voters = new Voters(this, controller, configuration, known);
-        upgrades = new Upgrades(this, parts.upgrade());
-        diagnosis = new Diagnostics(this, parts.logFolder());
-        backups = new Backups(this, session, parts.backups(), parts.self(), parts.data());
-        history = new History(this, parts.history());
-        alarms = new Alarms(this, parts.alarms(), parts.shared());
-        settings = new ClusterSettings(this, parts.shared());
-        quarantines = new Quarantines(this, cluster, new LocalBroker(parts.container()));
-        sites = new Sites(this, parts.container());
-        topics = new Topics(this, cluster, reader);
-        groups = new ConsumerGroups(this, cluster);
-        messages = new Messages(this, cluster);
-        plugins = new Plugins(this, parts.container(), parts.pluginFolder(), parts.panels());
+        voters = new Voters(context, controller, configuration, known);
+        upgrades = new Upgrades(context, parts.upgrade());
+        diagnosis = new Diagnostics(context, parts.logFolder());
+        backups = new Backups(context, session, parts.backups(), parts.self(), parts.data());
+        history = new History(context, parts.history());
+        alarms = new Alarms(context, parts.alarms(), parts.shared());
+        settings = new ClusterSettings(context, parts.shared());
+        quarantines = new Quarantines(context, cluster, new LocalBroker(parts.container()));
+        sites = new Sites(context, parts.container());
+        topics = new Topics(context, cluster, reader, zones);
+        groups = new ConsumerGroups(context, cluster);
+        messages = new Messages(context, cluster);
+        plugins = new Plugins(context, parts.container(), parts.pluginFolder(), parts.panels());
         accounts = parts.accounts();
-        users = new Users(this, accounts);
-        apiTokens = new ApiTokens(this, new ApiTokenStore(parts.shared()));
+        users = new Users(context, accounts);
+        apiTokens = new ApiTokens(context, new ApiTokenStore(parts.shared()));
         monitoring = parts.monitoring();
-        clientUsers = new ClientUsers(this, parts.shared(), parts.access(), reader);
+        clientUsers = new ClientUsers(context, parts.shared(), parts.access(), reader);
         registry = parts.sessions();
         ticket = parts.ticket();
-        sessions = new Sessions(this, session, gate, registry);
-        audit = new AuditLog(this, parts.audit());
+        sessions = new Sessions(context, session, gate, registry);
+        audit = new AuditLog(context, parts.audit());
     }
 
     /**
@@ -148,6 +160,7 @@ public final class Operator {
     record Parts(
             Nodes.Self self,
             RestartCoordinator restarts,
+            NodeCalls nodeCalls,
             ClusterUpgrade upgrade,
             ActionGuard gate,
             SessionRegistry sessions,
@@ -197,7 +210,7 @@ public final class Operator {
 
     /** The cluster as it is now. */
     public ClusterStatus status() {
-        return read(Action.SEE_CLUSTER, () -> StatusReader.read(cluster));
+        return context.read(ClusterStatus.SEE_CLUSTER, () -> StatusReader.read(cluster));
     }
 
     public BrokerGroups brokerGroups() {
@@ -243,7 +256,7 @@ public final class Operator {
     }
 
     public RetentionActions retention() {
-        return new RetentionActions(this, cluster);
+        return new RetentionActions(context, cluster);
     }
 
     public Alarms alarms() {
@@ -276,7 +289,7 @@ public final class Operator {
     }
 
     public JmsManagement jms() {
-        return new JmsManagement(this, cluster);
+        return new JmsManagement(context, cluster);
     }
 
     public Plugins plugins() {
@@ -289,7 +302,7 @@ public final class Operator {
 
     /** Returns this node's metrics in the Prometheus text format. */
     public String metrics() {
-        return read(Action.SEE_CLUSTER, monitoring::scrape);
+        return context.read(ClusterStatus.SEE_CLUSTER, monitoring::scrape);
     }
 
     public Users users() {
@@ -306,9 +319,9 @@ public final class Operator {
 
     /** Changes one's own password. One's other sessions end; this one goes on. */
     public void changePassword(String old, String password) {
-        change(
-                Action.CHANGE_PASSWORD,
-                new ActionGuard.Change(session.who(), "", ""),
+        context.change(
+                Users.CHANGE_PASSWORD,
+                new Change(session.who(), "", ""),
                 () -> session.renew(accounts.changePassword(session.who(), old, password)));
     }
 
@@ -336,37 +349,12 @@ public final class Operator {
                     session.who(),
                     session.from(),
                     "SIGN_OUT",
-                    new ActionGuard.Change("", "", ""),
+                    new Change("", "", ""),
                     ActionGuard.DONE);
         }
     }
 
     public AuditLog audit() {
         return audit;
-    }
-
-    public <T> T read(Action action, Supplier<T> work) {
-        return gate.read(session, action, work);
-    }
-
-    /** Works out what an action would do. */
-    public <T> T preview(Action action, Supplier<T> work) {
-        return gate.preview(session, action, work);
-    }
-
-    public void change(Action action, ActionGuard.Change change, Runnable work) {
-        boolean unused =
-                answer(
-                        action,
-                        change,
-                        () -> {
-                            work.run();
-                            return true;
-                        });
-    }
-
-    /** A change that has an answer. */
-    public <T> T answer(Action action, ActionGuard.Change change, Supplier<T> work) {
-        return gate.change(session, action, change, work);
     }
 }

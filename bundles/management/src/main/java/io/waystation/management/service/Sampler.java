@@ -19,9 +19,9 @@ import io.waystation.management.connect.ReplicaFacts;
 import io.waystation.management.metrics.HistoryStore;
 import io.waystation.management.metrics.Measure;
 import io.waystation.management.metrics.Measurements;
-import io.waystation.management.metrics.Monitoring;
 import io.waystation.management.metrics.Resolution;
 import io.waystation.management.metrics.Series;
+import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.wire.body.ConsumeOffset;
 

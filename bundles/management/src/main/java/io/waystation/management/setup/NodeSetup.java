@@ -2,11 +2,12 @@ package io.waystation.management.setup;
 
 import io.waystation.controller.ControllerView;
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.Role;
 import io.waystation.management.cluster.Nodes;
-import io.waystation.management.service.Operator;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.management.state.SecretFile;
@@ -21,10 +22,18 @@ import java.util.TreeMap;
 /** What this node is: its name, its place, its cluster; for one operator. Any thread. */
 public final class NodeSetup {
 
+    // Both only read or write the settings file, which the node's own user can do anyway.
+    public static final Action SET_UP_NODE =
+            Action.of("SET_UP_NODE", Role.ADMINISTRATOR)
+                    .previewedBy(Role.ADMINISTRATOR)
+                    .allowedForLocalUser();
+    public static final Action INVITE_NODE =
+            Action.of("INVITE_NODE", Role.ADMINISTRATOR).allowedForLocalUser();
+
     /** Settings that a refused change has left behind, with the reason above them. */
     private static final String REFUSED = "etc/waystation.properties.refused";
 
-    private final Operator operator;
+    private final ActionContext context;
     private final Controller controller;
     private final LocalSettings settings;
     private final Nodes.Self self;
@@ -34,12 +43,12 @@ public final class NodeSetup {
      * @param data of this node
      */
     public NodeSetup(
-            Operator operator,
+            ActionContext context,
             Controller controller,
             LocalSettings settings,
             Nodes.Self self,
             Path data) {
-        this.operator = operator;
+        this.context = context;
         this.controller = controller;
         this.settings = settings;
         this.self = self;
@@ -53,7 +62,7 @@ public final class NodeSetup {
 
     /** What it is now. */
     public NodeChoice now() {
-        return operator.read(Action.SET_UP_NODE, () -> plan().choice());
+        return context.read(SET_UP_NODE, () -> plan().choice());
     }
 
     private NodePlan plan() {
@@ -66,8 +75,8 @@ public final class NodeSetup {
      * @throws ManagementException INVALID when it cannot be
      */
     public Map<String, String> preview(NodeChoice wanted) {
-        return operator.preview(
-                Action.SET_UP_NODE,
+        return context.preview(
+                SET_UP_NODE,
                 () -> {
                     Map<String, String> changes = new TreeMap<>(changes(wanted));
                     changes.computeIfPresent(NodePlan.SECRET, (key, secret) -> "***");
@@ -86,8 +95,8 @@ public final class NodeSetup {
      * @throws ManagementException INVALID when it cannot be; nothing is changed then
      */
     public void apply(NodeChoice wanted) {
-        operator.change(
-                Action.SET_UP_NODE,
+        context.change(
+                SET_UP_NODE,
                 new Change(wanted.name(), self.id(), String.join(", ", preview(wanted).keySet())),
                 () -> {
                     Map<String, String> after = settings.change(changes(wanted));
@@ -99,8 +108,8 @@ public final class NodeSetup {
 
     /** Why the node did not start with what was last written; empty: it did. */
     public String refusal() {
-        return operator.read(
-                Action.SEE_NODES,
+        return context.read(
+                Nodes.SEE_NODES,
                 () -> {
                     Path refused = data.resolveSibling(REFUSED);
                     try {
@@ -121,8 +130,8 @@ public final class NodeSetup {
      * @throws ManagementException INVALID on a node that is alone
      */
     public String invite() {
-        return operator.answer(
-                Action.INVITE_NODE,
+        return context.apply(
+                INVITE_NODE,
                 new Change("", "", ""),
                 () -> {
                     ControllerView view = controller.view().orElseThrow(Controller::alone);

@@ -1,9 +1,10 @@
 package io.waystation.management.site;
 
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
-import io.waystation.management.auth.ActionGuard;
-import io.waystation.management.service.Operator;
+import io.waystation.management.Role;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.DisasterRecovery;
@@ -22,7 +23,13 @@ import java.util.stream.Collectors;
 
 /** Disaster recovery between two sites, for one operator. Thread-safe; methods block. */
 public final class Sites {
-    private final Operator operator;
+
+    public static final Action SEE_SITES = Action.of("SEE_SITES", Role.VIEWER);
+    public static final Action SWITCH_OVER = Action.of("SWITCH_OVER", Role.OPERATOR);
+    public static final Action FAIL_OVER = Action.of("FAIL_OVER", Role.OPERATOR);
+    public static final Action RESEED_MIRROR = Action.of("RESEED_MIRROR", Role.OPERATOR);
+
+    private final ActionContext context;
     private final BundleContext container;
 
     /** The link of one group, as in {@link DisasterRecovery.LinkState}. An unknown lag is -1. */
@@ -84,8 +91,8 @@ public final class Sites {
         }
     }
 
-    public Sites(Operator operator, BundleContext container) {
-        this.operator = operator;
+    public Sites(ActionContext context, BundleContext container) {
+        this.context = context;
         this.container = container;
     }
 
@@ -98,27 +105,26 @@ public final class Sites {
 
     /** Returns the link of every group. */
     public List<Link> status() {
-        return operator.read(
-                Action.SEE_SITES,
-                () -> withLink(link -> link.status().stream().map(Link::of).toList()));
+        return context.read(
+                SEE_SITES, () -> withLink(link -> link.status().stream().map(Link::of).toList()));
     }
 
     /** Makes a site the primary without loss, for one group or, if the name is empty, for all. */
     public List<Report> switchover(String site, String group) {
-        return move(Action.SWITCH_OVER, site, group, (link, name) -> link.switchover(name, site));
+        return move(SWITCH_OVER, site, group, (link, name) -> link.switchover(name, site));
     }
 
     /** Promotes the mirror at a site, for one group or, if the name is empty, for all. */
     public List<Report> failover(String site, String group) {
-        return move(Action.FAIL_OVER, site, group, (link, name) -> link.failover(name, site));
+        return move(FAIL_OVER, site, group, (link, name) -> link.failover(name, site));
     }
 
     /** Starts replacing the mirror of a group with a snapshot of its primary. */
     public void reseed(String site, String group) {
         boolean unused =
-                operator.answer(
-                        Action.RESEED_MIRROR,
-                        new ActionGuard.Change(group, "", site),
+                context.apply(
+                        RESEED_MIRROR,
+                        new Change(group, "", site),
                         () ->
                                 withLink(
                                         link -> {
@@ -132,9 +138,9 @@ public final class Sites {
             String site,
             String group,
             BiFunction<DisasterRecovery, GroupName, DisasterRecovery.Transition> procedure) {
-        return operator.answer(
+        return context.apply(
                 action,
-                new ActionGuard.Change(group.isEmpty() ? "all groups" : group, "", site),
+                new Change(group.isEmpty() ? "all groups" : group, "", site),
                 () ->
                         withLink(
                                 link ->

@@ -9,9 +9,6 @@ import io.waystation.controller.KeyValues;
 import io.waystation.controller.MastershipAdmin;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.cluster.HandOver;
-import io.waystation.management.cluster.UncleanElection;
-import io.waystation.management.connect.BrokerGroup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -62,15 +59,13 @@ public final class Controller {
      * @throws ManagementException INVALID when something else was decided meanwhile, FAILED when
      *     nobody was elected
      */
-    public void elect(UncleanElection accepted) {
+    public void elect(String group, long version, String node) {
         Optional<GroupRecord> unused =
                 ask(
                         MastershipAdmin.class,
                         admin ->
                                 admin.electUnclean(
-                                        new GroupName(accepted.group()),
-                                        accepted.version(),
-                                        new NodeId(accepted.to())));
+                                        new GroupName(group), version, new NodeId(node)));
     }
 
     /**
@@ -93,26 +88,25 @@ public final class Controller {
      * Tells the master of a group whose strategy elects by itself to give its mastership to
      * another.
      */
-    public void orderHandOver(HandOver planned) {
+    public void orderHandOver(String name, String from, String to) {
         Optional<GroupName> unused =
                 ask(
                         MastershipAdmin.class,
                         admin -> {
-                            GroupName group = new GroupName(planned.group());
-                            admin.orderHandOver(
-                                    group, new NodeId(planned.from()), new NodeId(planned.to()));
+                            GroupName group = new GroupName(name);
+                            admin.orderHandOver(group, new NodeId(from), new NodeId(to));
                             return CompletableFuture.completedFuture(group);
                         });
     }
 
     /** Says why a group has its present master, for its history. */
-    public void explain(BrokerGroup group, Election.Cause cause) {
-        String[] term = group.term().split("\\.", -1);
+    public void explain(String group, String masterTerm, Election.Cause cause) {
+        String[] term = masterTerm.split("\\.", -1);
         Optional<GroupName> unused =
                 ask(
                         MastershipAdmin.class,
                         admin -> {
-                            GroupName name = new GroupName(group.name());
+                            GroupName name = new GroupName(group);
                             admin.explain(
                                     name,
                                     Term.of(

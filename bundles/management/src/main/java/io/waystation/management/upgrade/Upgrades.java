@@ -1,10 +1,11 @@
 package io.waystation.management.upgrade;
 
 import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.auth.ActionGuard;
-import io.waystation.management.service.Operator;
+import io.waystation.management.Role;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
@@ -20,13 +21,16 @@ import java.util.stream.Collectors;
 /** Reports and finalizes a rolling upgrade on behalf of one operator. Thread-safe. */
 public final class Upgrades {
 
+    public static final Action FINALIZE_UPGRADE =
+            Action.of("FINALIZE_UPGRADE", Role.OPERATOR).previewedBy(Role.VIEWER);
+
     private static final int IGNORED_NODES_MAX = 50;
 
-    private final Operator operator;
+    private final ActionContext context;
     private final ClusterUpgrade cluster;
 
-    public Upgrades(Operator operator, ClusterUpgrade cluster) {
-        this.operator = operator;
+    public Upgrades(ActionContext context, ClusterUpgrade cluster) {
+        this.context = context;
         this.cluster = cluster;
     }
 
@@ -36,8 +40,8 @@ public final class Upgrades {
      * @param ignoredNodes ids of retired nodes
      */
     public Upgrade status(List<String> ignoredNodes) {
-        return operator.preview(
-                Action.FINALIZE_UPGRADE, () -> Upgrade.of(cluster.status(nodeIds(ignoredNodes))));
+        return context.preview(
+                FINALIZE_UPGRADE, () -> Upgrade.of(cluster.status(nodeIds(ignoredNodes))));
     }
 
     /**
@@ -51,10 +55,9 @@ public final class Upgrades {
         Set<NodeId> ignored = nodeIds(ignoredNodes);
         UpgradeStatus before = cluster.status(ignored);
         String after = before.supportedLevel() + (ignored.isEmpty() ? "" : ", ignoring " + ignored);
-        return operator.answer(
-                Action.FINALIZE_UPGRADE,
-                new ActionGuard.Change(
-                        "feature level", Integer.toString(before.featureLevel()), after),
+        return context.apply(
+                FINALIZE_UPGRADE,
+                new Change("feature level", Integer.toString(before.featureLevel()), after),
                 () -> raise(ignored));
     }
 

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.management.Action;
+import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.audit.AuditRecord;
 import io.waystation.management.audit.AuditStore;
-import io.waystation.management.auth.ActionGuard.Change;
+import io.waystation.management.backup.Backups;
+import io.waystation.management.cluster.BrokerGroups;
+import io.waystation.management.cluster.Nodes;
+import io.waystation.management.plugin.Plugins;
 import io.waystation.management.service.ConsoleSynchronizer;
 import io.waystation.management.state.H2Database;
 import io.waystation.management.state.KeyValueCache;
@@ -60,10 +63,10 @@ final class ActionGuardTest {
         accounts.add("viv", Role.VIEWER, "right password");
         Account viv = accounts.signIn("viv", "right password");
         Session session = sessions.begin(viv, "127.0.0.1");
-        assertTrue(gate.allows(session, Action.SEE_BROKER_GROUPS));
-        assertTrue(gate.allows(session, Action.SEE_NODES));
-        assertTrue(gate.allows(session, Action.SEE_BACKUPS));
-        assertFalse(gate.allows(session, Action.CREATE_BACKUP));
+        assertTrue(gate.allows(session, BrokerGroups.SEE_BROKER_GROUPS));
+        assertTrue(gate.allows(session, Nodes.SEE_NODES));
+        assertTrue(gate.allows(session, Backups.SEE_BACKUPS));
+        assertFalse(gate.allows(session, Backups.CREATE_BACKUP));
         assertEquals("NOT_ALLOWED", handOver(session).substring(0, 11));
     }
 
@@ -71,16 +74,20 @@ final class ActionGuardTest {
     void theNodesOwnUserRunsTheClusterAndGovernsNobody() {
         Session session = sessions.beginLocal("127.0.0.1");
         assertEquals("done", handOver(session));
-        assertTrue(gate.allows(session, Action.CREATE_BACKUP));
-        assertFalse(gate.allows(session, Action.ADD_USER));
-        assertFalse(gate.allows(session, Action.INSTALL_PLUGIN));
+        assertTrue(gate.allows(session, Backups.CREATE_BACKUP));
+        assertFalse(gate.allows(session, Users.ADD_USER));
+        assertFalse(gate.allows(session, Plugins.INSTALL_PLUGIN));
     }
 
     /** What the audit log has of it. */
     private String handOver(Session session) {
         try {
             assertTrue(
-                    gate.change(session, Action.HAND_OVER, new Change("g1", "", "n2"), () -> true));
+                    gate.change(
+                            session,
+                            BrokerGroups.HAND_OVER,
+                            new Change("g1", "", "n2"),
+                            () -> true));
         } catch (ManagementException e) {
             assertEquals(Reason.NOT_ALLOWED, e.reason());
         }

@@ -7,7 +7,7 @@ import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
+import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.HandOver;
 import io.waystation.management.cluster.Node;
 import io.waystation.management.cluster.ReplicaChange;
@@ -53,17 +53,17 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
         super("brokerGroups.title");
         configureGroups();
         configureReplicas();
-        action(Action.HAND_OVER, "hand-over", () -> withChosen(chosen(), this::chooseMaster));
+        action(BrokerGroups.HAND_OVER, "hand-over", () -> withChosen(chosen(), this::chooseMaster));
         action(
-                Action.ELECT_UNCLEAN,
+                BrokerGroups.ELECT_UNCLEAN,
                 "elect-unclean",
                 () -> withChosen(chosen(), this::chooseUncleanMaster));
         action(
-                Action.ADD_REPLICA,
+                BrokerGroups.ADD_REPLICA,
                 "add-replica",
                 () -> withChosen(chosen(), this::chooseNewReplica));
         action(
-                Action.REMOVE_REPLICA,
+                BrokerGroups.REMOVE_REPLICA,
                 "remove-replica",
                 () -> withChosen(chosen(), this::chooseOldReplica));
         add(grid, replicaGrid, history);

@@ -8,7 +8,7 @@ import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
+import io.waystation.management.config.ClusterConfiguration;
 import io.waystation.management.config.ConfigurationPlan;
 import io.waystation.management.config.ConfigurationRevision;
 import io.waystation.management.config.ConfigurationRevision.Difference;
@@ -39,9 +39,9 @@ public final class ConfigurationView extends ConsoleView {
         super("configuration.title");
         configureHistory();
         addToBar(button("refresh", this::refresh));
-        action(Action.CHANGE_CONFIGURATION, "change", this::change);
+        action(ClusterConfiguration.CHANGE_CONFIGURATION, "change", this::change);
         action(
-                Action.CHANGE_CONFIGURATION,
+                ClusterConfiguration.CHANGE_CONFIGURATION,
                 "roll-back",
                 () -> withChosen(history, this::previewRollBack));
         from.addValueChangeListener(event -> attempt(this::compare));

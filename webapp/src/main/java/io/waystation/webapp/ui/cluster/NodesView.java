@@ -8,12 +8,16 @@ import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.HandOver;
 import io.waystation.management.cluster.Node;
+import io.waystation.management.cluster.Nodes;
+import io.waystation.management.cluster.Voters;
 import io.waystation.management.service.Operator;
+import io.waystation.management.setup.NodeSetup;
+import io.waystation.management.upgrade.Upgrades;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.LiveView;
@@ -51,23 +55,23 @@ public final class NodesView extends LiveView<List<Node>> {
         grid.addColumn(Node::version).setHeader(getTranslation("plugins.version"));
         grid.addColumn(NodesView::started).setHeader(getTranslation("nodes.started"));
         widen(grid);
-        action(Action.DRAIN_NODE, "drain", () -> withChosen(grid, this::drain));
-        action(Action.UNDRAIN_NODE, "undrain", () -> withChosen(grid, this::undrain));
-        action(Action.RESTART_NODE, "restart", () -> withChosen(grid, this::restart));
+        action(Nodes.DRAIN_NODE, "drain", () -> withChosen(grid, this::drain));
+        action(Nodes.UNDRAIN_NODE, "undrain", () -> withChosen(grid, this::undrain));
+        action(Nodes.RESTART_NODE, "restart", () -> withChosen(grid, this::restart));
         if (CurrentUser.ifAny() != null && operator().setup().isAlone()) {
             action(
-                    Action.SET_UP_NODE,
+                    NodeSetup.SET_UP_NODE,
                     "set-up",
                     () -> UI.getCurrent().navigate(SetupWizardView.class));
         } else {
-            action(Action.HAND_OVER, "balance", this::balance);
-            action(Action.ADD_VOTER, "add-voter", () -> VoterForm.ADD.open(this));
-            action(Action.REMOVE_VOTER, "remove-voter", () -> VoterForm.REMOVE.open(this));
-            action(Action.INVITE_NODE, "invite", this::invite);
+            action(BrokerGroups.HAND_OVER, "balance", this::balance);
+            action(Voters.ADD_VOTER, "add-voter", () -> VoterForm.ADD.open(this));
+            action(Voters.REMOVE_VOTER, "remove-voter", () -> VoterForm.REMOVE.open(this));
+            action(NodeSetup.INVITE_NODE, "invite", this::invite);
         }
         if (CurrentUser.ifAny() != null
                 && operator().upgrades().status(List.of()).needsFinalization()) {
-            action(Action.FINALIZE_UPGRADE, "finalize-upgrade", () -> UpgradeForm.open(this));
+            action(Upgrades.FINALIZE_UPGRADE, "finalize-upgrade", () -> UpgradeForm.open(this));
         }
         add(grid);
     }

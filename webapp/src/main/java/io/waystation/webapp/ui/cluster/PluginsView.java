@@ -7,9 +7,9 @@ import com.vaadin.flow.component.upload.Upload;
 import com.vaadin.flow.router.Route;
 import com.vaadin.flow.server.streams.UploadHandler;
 
-import io.waystation.management.Action;
 import io.waystation.management.plugin.Plugin;
 import io.waystation.management.plugin.PluginFile;
+import io.waystation.management.plugin.Plugins;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.Form;
@@ -33,12 +33,12 @@ public final class PluginsView extends ConsoleView {
         grid.addColumn(Plugin::file).setHeader(getTranslation("plugins.file"));
         grid.addColumn(Plugin::sha256).setHeader("SHA-256");
         addToBar(button("refresh", this::refresh));
-        action(Action.START_PLUGIN, "start-plugin", () -> withChosen(grid, this::start));
-        action(Action.STOP_PLUGIN, "stop-plugin", () -> withChosen(grid, this::stop));
-        action(Action.REMOVE_PLUGIN, "remove-plugin", () -> withChosen(grid, this::remove));
+        action(Plugins.START_PLUGIN, "start-plugin", () -> withChosen(grid, this::start));
+        action(Plugins.STOP_PLUGIN, "stop-plugin", () -> withChosen(grid, this::stop));
+        action(Plugins.REMOVE_PLUGIN, "remove-plugin", () -> withChosen(grid, this::remove));
         grid.setAllRowsVisible(true);
         add(grid);
-        if (CurrentUser.ifAny() != null && operator().may(Action.INSTALL_PLUGIN)) {
+        if (CurrentUser.ifAny() != null && operator().may(Plugins.INSTALL_PLUGIN)) {
             add(upload());
         }
         add(panels);

@@ -5,9 +5,10 @@ import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.cluster.Zone;
+import io.waystation.management.cluster.Zones;
 import io.waystation.management.connect.Topic;
+import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.ZoneTraffic;
 import io.waystation.management.messaging.ZoneTraffic.Share;
 import io.waystation.webapp.ui.ConsoleView;
@@ -48,9 +49,9 @@ public final class ZonesView extends ConsoleView {
                 .setSortable(true);
         addShares(topics, topic -> counted -> counted.topic().equals(topic.name()));
         addToBar(button("refresh", this::refresh));
-        action(Action.CHANGE_LOCAL_FIRST, "local-first", () -> withChosen(topics, this::preview));
+        action(Topics.CHANGE_LOCAL_FIRST, "local-first", () -> withChosen(topics, this::preview));
         action(
-                Action.CHANGE_NETWORKS,
+                Zones.CHANGE_NETWORKS,
                 "change-networks",
                 () -> withChosen(zones, zone -> new NetworksForm(this, zone).open()));
         add(zones, new Paragraph(getTranslation("zones.help")), topics);

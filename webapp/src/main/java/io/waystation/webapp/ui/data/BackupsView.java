@@ -7,7 +7,6 @@ import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.backup.BackupRun;
 import io.waystation.management.backup.Backups;
 import io.waystation.management.backup.RestorePlan;
@@ -49,9 +48,9 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
         grid.addColumn(BackupRun::folder).setHeader(getTranslation("backups.folder"));
         grid.addColumn(BackupRun::failure).setHeader(getTranslation("backups.failure"));
         widen(grid);
-        action(Action.CREATE_BACKUP, "create-backup", this::create);
-        action(Action.CHECK_BACKUP, "check-backup", this::check);
-        action(Action.RESTORE_BACKUP, "restore-backup", this::restore);
+        action(Backups.CREATE_BACKUP, "create-backup", this::create);
+        action(Backups.CHECK_BACKUP, "check-backup", this::check);
+        action(Backups.RESTORE_BACKUP, "restore-backup", this::restore);
         add(grid, new Paragraph(getTranslation("backups.help")));
     }
 

@@ -7,11 +7,11 @@ import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Pre;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.messaging.BodyText;
 import io.waystation.management.quarantine.QuarantinedMessage;
 import io.waystation.management.quarantine.QuarantinedMessages;
 import io.waystation.management.quarantine.QuarantinedTail;
+import io.waystation.management.quarantine.Quarantines;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.MainLayout;
@@ -44,11 +44,14 @@ public final class QuarantineView extends ConsoleView {
         export.setVisible(false);
         addToBar(export, button("refresh", this::refresh));
         action(
-                Action.EXPORT_QUARANTINE,
+                Quarantines.EXPORT_QUARANTINE,
                 "show-messages",
                 () -> withChosen(tails, this::showMessages));
-        action(Action.REPUBLISH_QUARANTINE, "republish", () -> withChosen(tails, this::republish));
-        action(Action.REMOVE_QUARANTINE, "remove-tail", () -> withChosen(tails, this::remove));
+        action(
+                Quarantines.REPUBLISH_QUARANTINE,
+                "republish",
+                () -> withChosen(tails, this::republish));
+        action(Quarantines.REMOVE_QUARANTINE, "remove-tail", () -> withChosen(tails, this::remove));
         String node = CurrentUser.management().nodeId();
         add(new Paragraph(getTranslation("quarantine.help", node)), tails, messages, detail);
     }
@@ -92,7 +95,7 @@ public final class QuarantineView extends ConsoleView {
 
     private void choose(@Nullable QuarantinedTail tail) {
         messages.setItems(List.of());
-        export.setVisible(tail != null && operator().may(Action.EXPORT_QUARANTINE));
+        export.setVisible(tail != null && operator().may(Quarantines.EXPORT_QUARANTINE));
         if (tail != null) {
             export.setHref(new QuarantineExport(operator(), tail.id()));
         }

@@ -9,7 +9,6 @@ import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.function.ValueProvider;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.ManagementException;
 import io.waystation.management.jms.DestinationKind;
 import io.waystation.management.jms.JmsDestination;
@@ -17,6 +16,7 @@ import io.waystation.management.jms.JmsManagement;
 import io.waystation.management.jms.JmsMessage;
 import io.waystation.management.jms.JmsSubscription;
 import io.waystation.management.jms.JmsTransaction;
+import io.waystation.management.messaging.Messages;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.LiveView;
@@ -84,18 +84,30 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
         column(destinations, "consumers", JmsDestination::consumers);
         column(destinations, "rocketmqTopic", JmsDestination::rocketmqTopic);
         addToBar(destinationRows.filter(getTranslation("filter.name")));
-        action(Action.PUT_JMS_DESTINATION, "jms-create-queue", () -> create(DestinationKind.QUEUE));
-        action(Action.PUT_JMS_DESTINATION, "jms-create-topic", () -> create(DestinationKind.TOPIC));
+        action(
+                JmsManagement.PUT_JMS_DESTINATION,
+                "jms-create-queue",
+                () -> create(DestinationKind.QUEUE));
+        action(
+                JmsManagement.PUT_JMS_DESTINATION,
+                "jms-create-topic",
+                () -> create(DestinationKind.TOPIC));
         section(
                 "destinations",
                 destinations,
-                action(Action.SEE_MESSAGES, "jms-browse", () -> withQueue(this::browse)),
-                action(Action.PUT_JMS_DESTINATION, "jms-edit", () -> withDestination(this::edit)),
-                action(Action.MOVE_JMS_MESSAGES, "jms-move", () -> withQueue(this::move)),
-                action(Action.MOVE_JMS_MESSAGES, "jms-retry", () -> withQueue(this::retry)),
-                action(Action.PURGE_JMS_MESSAGES, "jms-purge", () -> withDestination(this::purge)),
+                action(Messages.SEE_MESSAGES, "jms-browse", () -> withQueue(this::browse)),
                 action(
-                        Action.DELETE_JMS_DESTINATION,
+                        JmsManagement.PUT_JMS_DESTINATION,
+                        "jms-edit",
+                        () -> withDestination(this::edit)),
+                action(JmsManagement.MOVE_JMS_MESSAGES, "jms-move", () -> withQueue(this::move)),
+                action(JmsManagement.MOVE_JMS_MESSAGES, "jms-retry", () -> withQueue(this::retry)),
+                action(
+                        JmsManagement.PURGE_JMS_MESSAGES,
+                        "jms-purge",
+                        () -> withDestination(this::purge)),
+                action(
+                        JmsManagement.DELETE_JMS_DESTINATION,
                         "jms-delete",
                         () -> withDestination(this::delete)));
     }
@@ -112,7 +124,7 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
                 "subscriptions",
                 subscriptions,
                 action(
-                        Action.DELETE_JMS_SUBSCRIPTION,
+                        JmsManagement.DELETE_JMS_SUBSCRIPTION,
                         "jms-unsubscribe",
                         () ->
                                 withChosen(
@@ -325,7 +337,7 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
                                     refresh();
                                 });
         return action(
-                Action.RESOLVE_JMS_TRANSACTION,
+                JmsManagement.RESOLVE_JMS_TRANSACTION,
                 id,
                 () -> withChosen(transactionRows.chosenIn(transactions), resolve));
     }

@@ -10,8 +10,9 @@ import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.QueryParameters;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.connect.ConsumerGroup;
+import io.waystation.management.messaging.ConsumerGroups;
+import io.waystation.management.messaging.Messages;
 import io.waystation.management.messaging.OffsetMove;
 import io.waystation.management.messaging.QueueProgress;
 import io.waystation.management.messaging.ResetTarget;
@@ -57,17 +58,17 @@ public final class GroupsView extends ConsoleView {
         queues.addColumn(QueueProgress::lag).setHeader(getTranslation("groups.lag"));
         members.setId("members");
         addToBar(rows.filter(getTranslation("filter.name")));
-        action(Action.CREATE_GROUP, "create-group", this::create);
+        action(ConsumerGroups.CREATE_GROUP, "create-group", this::create);
         action(
-                Action.RESET_OFFSETS,
+                ConsumerGroups.RESET_OFFSETS,
                 "reset-offsets",
                 () -> withChosen(rows.chosenIn(grid), this::reset));
         action(
-                Action.SEE_MESSAGES,
+                Messages.SEE_MESSAGES,
                 "dead-letters",
                 () -> withChosen(rows.chosenIn(grid), this::showDeadLetters));
         action(
-                Action.DELETE_GROUP,
+                ConsumerGroups.DELETE_GROUP,
                 "delete-group",
                 () -> withChosen(rows.chosenIn(grid), this::delete));
         add(grid, members, queues);

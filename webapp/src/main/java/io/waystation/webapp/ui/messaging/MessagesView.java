@@ -10,7 +10,6 @@ import com.vaadin.flow.router.AfterNavigationEvent;
 import com.vaadin.flow.router.AfterNavigationObserver;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.messaging.Delivery;
 import io.waystation.management.messaging.FoundMessage;
 import io.waystation.management.messaging.MessageDraft;
@@ -64,10 +63,10 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
         configureGrid();
         detail.setId("detail");
         detail.addClassName("detail");
-        action(Action.SEND_MESSAGE, "send-message", this::send);
-        action(Action.SEE_MESSAGES, "trace-message", this::trace);
-        action(Action.RESEND_MESSAGE, "resend-message", this::resend);
-        action(Action.RESEND_MESSAGE, "resend-all", this::resendAll);
+        action(Messages.SEND_MESSAGE, "send-message", this::send);
+        action(Messages.SEE_MESSAGES, "trace-message", this::trace);
+        action(Messages.RESEND_MESSAGE, "resend-message", this::resend);
+        action(Messages.RESEND_MESSAGE, "resend-all", this::resendAll);
         widen(grid);
         add(search, grid, detail);
     }

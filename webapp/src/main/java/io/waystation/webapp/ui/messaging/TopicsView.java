@@ -6,8 +6,8 @@ import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.connect.Topic;
+import io.waystation.management.messaging.Topics;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
@@ -39,13 +39,13 @@ public final class TopicsView extends ConsoleView {
                 .show(getTranslation("topics.messages"), getTranslation("topics.perSecond"));
         all.addValueChangeListener(event -> attempt(this::refresh));
         addToBar(rows.filter(getTranslation("filter.name")), all);
-        action(Action.CREATE_TOPIC, "create-topic", () -> edit(null));
+        action(Topics.CREATE_TOPIC, "create-topic", () -> edit(null));
         action(
-                Action.CHANGE_TOPIC,
+                Topics.CHANGE_TOPIC,
                 "change-topic",
                 () -> withChosen(rows.chosenIn(grid), this::edit));
         action(
-                Action.DELETE_TOPIC,
+                Topics.DELETE_TOPIC,
                 "delete-topic",
                 () -> withChosen(rows.chosenIn(grid), this::delete));
         add(grid);

@@ -100,10 +100,13 @@ public final class OverviewView extends LiveView<OverviewView.Seen> {
         String group = alarm.of().split("@", 2)[0];
         return switch (alarm.kind()) {
             case DISK_PRESSURE ->
-                    offer(Action.RELEASE_SPACE, "release-space", () -> releaseSpace(group));
+                    offer(
+                            RetentionActions.RELEASE_SPACE,
+                            "release-space",
+                            () -> releaseSpace(group));
             case RETENTION_PAUSED ->
                     offer(
-                            Action.RESUME_RETENTION,
+                            RetentionActions.RESUME_RETENTION,
                             "resume-retention",
                             () -> resumeRetention(group));
             default -> Optional.empty();

@@ -8,7 +8,8 @@ import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.component.textfield.TextFieldBase;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
+import io.waystation.management.alert.Alarms;
+import io.waystation.management.alert.ClusterSettings;
 import io.waystation.management.alert.Setting;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.MainLayout;
@@ -32,8 +33,8 @@ public final class SettingsView extends ConsoleView {
 
     public SettingsView() {
         super("settings.title");
-        action(Action.TEST_NOTIFICATION, "test-notification", this::test);
-        action(Action.CHANGE_SETTINGS, "save", this::save);
+        action(Alarms.TEST_NOTIFICATION, "test-notification", this::test);
+        action(ClusterSettings.CHANGE_SETTINGS, "save", this::save);
         for (Setting setting : Setting.values()) {
             TextFieldBase<?, String> field = field(setting);
             fields.put(setting, field);

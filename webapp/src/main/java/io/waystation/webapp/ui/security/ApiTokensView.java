@@ -7,9 +7,9 @@ import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.Role;
 import io.waystation.management.auth.ApiToken;
+import io.waystation.management.auth.ApiTokens;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
@@ -32,8 +32,8 @@ public final class ApiTokensView extends ConsoleView {
         grid.addColumn(ApiToken::createdBy).setHeader(getTranslation("tokens.createdBy"));
         grid.addColumn(token -> Instant.ofEpochSecond(token.createdMs() / 1000).toString())
                 .setHeader(getTranslation("tokens.created"));
-        action(Action.CREATE_API_TOKEN, "create-token", this::create);
-        action(Action.REVOKE_API_TOKEN, "revoke-token", () -> withChosen(grid, this::revoke));
+        action(ApiTokens.CREATE_API_TOKEN, "create-token", this::create);
+        action(ApiTokens.REVOKE_API_TOKEN, "revoke-token", () -> withChosen(grid, this::revoke));
         add(grid);
     }
 

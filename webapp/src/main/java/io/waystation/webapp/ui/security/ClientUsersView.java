@@ -8,9 +8,9 @@ import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.acl.AccessControl;
 import io.waystation.management.acl.ClientUser;
+import io.waystation.management.acl.ClientUsers;
 import io.waystation.management.acl.SeenClient;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
@@ -52,16 +52,16 @@ public final class ClientUsersView extends ConsoleView {
         clients.addColumn(SeenClient::refusal).setHeader(getTranslation("clientUsers.refusal"));
         widen(clients);
         addToBar(button("refresh", this::refresh));
-        action(Action.ADD_CLIENT_USER, "add-client-user", this::addUser);
+        action(ClientUsers.ADD_CLIENT_USER, "add-client-user", this::addUser);
         action(
-                Action.CHANGE_CLIENT_USER,
+                ClientUsers.CHANGE_CLIENT_USER,
                 "change-client-user",
                 () -> withChosen(users, this::changeUser));
         action(
-                Action.REMOVE_CLIENT_USER,
+                ClientUsers.REMOVE_CLIENT_USER,
                 "remove-client-user",
                 () -> withChosen(users, this::remove));
-        action(Action.SWITCH_ACCESS_CONTROL, "switch-access-control", this::previewSwitch);
+        action(ClientUsers.SWITCH_ACCESS_CONTROL, "switch-access-control", this::previewSwitch);
         add(state, users, new Paragraph(getTranslation("clientUsers.clients")), clients);
     }
 

@@ -3,8 +3,8 @@ package io.waystation.webapp.ui.security;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.auth.OpenSession;
+import io.waystation.management.auth.Sessions;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.MainLayout;
 
@@ -29,7 +29,7 @@ public final class SessionsView extends ConsoleView {
                 .setHeader(getTranslation("sessions.used"));
         widen(grid);
         addToBar(button("refresh", this::refresh));
-        action(Action.END_SESSION, "end-session", this::end);
+        action(Sessions.END_SESSION, "end-session", this::end);
         add(grid);
     }
 

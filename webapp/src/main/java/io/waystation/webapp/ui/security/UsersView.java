@@ -6,9 +6,9 @@ import com.vaadin.flow.component.textfield.PasswordField;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.Role;
 import io.waystation.management.auth.User;
+import io.waystation.management.auth.Users;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
@@ -29,9 +29,9 @@ public final class UsersView extends ConsoleView {
                 .setHeader(getTranslation("users.role"));
         grid.addColumn(user -> user.isLocked() ? getTranslation("users.locked") : "")
                 .setHeader(getTranslation("users.state"));
-        action(Action.ADD_USER, "add-user", this::addUser);
-        action(Action.CHANGE_ROLE, "change-role", () -> withChosen(grid, this::changeRole));
-        action(Action.REMOVE_USER, "remove-user", () -> withChosen(grid, this::remove));
+        action(Users.ADD_USER, "add-user", this::addUser);
+        action(Users.CHANGE_ROLE, "change-role", () -> withChosen(grid, this::changeRole));
+        action(Users.REMOVE_USER, "remove-user", () -> withChosen(grid, this::remove));
         add(grid);
     }
 

@@ -5,8 +5,8 @@ import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Pre;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.Action;
 import io.waystation.management.messaging.MessageDraft;
+import io.waystation.management.messaging.Messages;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.MainLayout;
 
@@ -36,7 +36,7 @@ public final class WelcomeView extends ConsoleView {
         refused.setId("refused");
         refused.addClassName("problem");
         action(
-                Action.SEND_MESSAGE,
+                Messages.SEND_MESSAGE,
                 "send-test",
                 () ->
                         sent.setText(

@@ -26,15 +26,15 @@ public final class SitesView extends LiveView<List<Sites.Link>> {
         super("sites.title");
         configureGrid();
         offer(
-                Action.SWITCH_OVER,
+                Sites.SWITCH_OVER,
                 "switchover",
                 (sites, link) -> sites.switchover(link.mirror(), link.group()));
         offer(
-                Action.FAIL_OVER,
+                Sites.FAIL_OVER,
                 "failover",
                 (sites, link) -> sites.failover(link.mirror(), link.group()));
         offer(
-                Action.RESEED_MIRROR,
+                Sites.RESEED_MIRROR,
                 "reseed",
                 (sites, link) -> sites.reseed(link.mirror(), link.group()));
         add(new Paragraph(getTranslation("sites.help")), grid);

@@ -1,4 +1,4 @@
-package io.waystation.management.metrics;
+package io.waystation.management.monitoring;
 
 import java.util.Locale;
 

@@ -1,4 +1,4 @@
-package io.waystation.management.metrics;
+package io.waystation.management.monitoring;
 
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;

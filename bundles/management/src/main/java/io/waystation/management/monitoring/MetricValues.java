@@ -1,4 +1,4 @@
-package io.waystation.management.metrics;
+package io.waystation.management.monitoring;
 
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;

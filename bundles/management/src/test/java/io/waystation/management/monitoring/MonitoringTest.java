@@ -1,4 +1,4 @@
-package io.waystation.management.metrics;
+package io.waystation.management.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.ReplicaFacts;
+import io.waystation.management.metrics.Measure;
+import io.waystation.management.metrics.Series;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

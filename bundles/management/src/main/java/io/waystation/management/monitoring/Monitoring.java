@@ -1,9 +1,10 @@
-package io.waystation.management.metrics;
+package io.waystation.management.monitoring;
 
 import io.waystation.management.alert.Alarm;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.Replica;
 import io.waystation.management.connect.ReplicaFacts;
+import io.waystation.management.metrics.Series;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,0 +1,234 @@
+package io.waystation.management.rpc;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.rpc.CallMessage.Kind;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.NodeChannel;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Sends and serves {@link NodeCall}s. Runs on every node. Thread-safe.
+ *
+ * <p>A request is delivered at most once. The transport authenticates nodes by the cluster secret;
+ * the calling node authorizes its user. A node of an earlier release does not open the channel, so
+ * nothing is sent to it.
+ */
+@Component(service = NodeCalls.class, immediate = true)
+public final class NodeCalls implements ChannelListener, AutoCloseable {
+    /** The property of a service that registers handlers. The first request activates it. */
+    public static final String HANDLER_PROPERTY = "waystation.nodeCalls=true";
+
+    static final int CONCURRENT_REQUESTS_MAX = 32;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCalls.class);
+
+    private record Pending(NodeId node, CompletableFuture<CallMessage> response) {}
+
+    private final NodeTransport transport;
+    private final Runnable activateHandlers;
+    private final Map<String, Function<CallMessage, Object>> handlers = new ConcurrentHashMap<>();
+    private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
+    private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
+
+    /** Random at first, so that a response to this node's previous run matches no call. */
+    private final AtomicLong nextId = new AtomicLong(ThreadLocalRandom.current().nextLong());
+
+    /** A future, because a request can arrive before {@code open} returns. */
+    private final CompletableFuture<NodeChannel> channel = new CompletableFuture<>();
+
+    @Activate
+    public NodeCalls(BundleContext container, @Reference NodeTransport transport) {
+        this(transport, () -> activateHandlers(container));
+    }
+
+    NodeCalls(NodeTransport transport, Runnable activateHandlers) {
+        this.transport = transport;
+        this.activateHandlers = activateHandlers;
+        channel.complete(transport.open("management-calls", this));
+    }
+
+    private static void activateHandlers(BundleContext container) {
+        try {
+            ServiceReference<?>[] found =
+                    container.getServiceReferences((String) null, "(" + HANDLER_PROPERTY + ")");
+            if (found != null) {
+                Stream.of(found).forEach(container::getService);
+            }
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Sets the handler of a call. Each request has its own thread, so the handler may block. */
+    public <Q, R> void serve(NodeCall<Q, R> call, Function<Q, R> handler) {
+        handlers.put(call.name(), message -> handler.apply(message.read(call.request())));
+    }
+
+    /** Returns whether a node is this one, or is connected and runs a release that serves calls. */
+    public boolean isReachable(String node) {
+        NodeId id = new NodeId(node);
+        return id.equals(transport.self()) || channel.join().isConnected(id);
+    }
+
+    /**
+     * Runs a call on a node, which may be this one, and waits for the response.
+     *
+     * @throws ManagementException the handler's own; NOT_FOUND for an unknown node; FAILED if the
+     *     node is unreachable, or does not respond, in which case the handler may have run
+     */
+    public <Q, R> R call(String node, NodeCall<Q, R> call, Q request) {
+        NodeId target =
+                transport.nodes().stream()
+                        .filter(each -> each.value().equals(node))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new ManagementException(
+                                                Reason.NOT_FOUND, "There is no node " + node));
+        CallMessage message =
+                CallMessage.of(Kind.REQUEST, nextId.getAndIncrement(), call.name(), request);
+        CallMessage response =
+                target.equals(transport.self())
+                        ? handle(message)
+                        : exchange(target, message, call.timeout());
+        return response.read(call.response());
+    }
+
+    private CallMessage exchange(NodeId node, CallMessage request, Duration timeout) {
+        CompletableFuture<CallMessage> response = new CompletableFuture<>();
+        pending.put(request.id(), new Pending(node, response));
+        try {
+            if (!channel.join().isConnected(node) || !channel.join().send(node, request.encode())) {
+                throw new ManagementException(
+                        Reason.FAILED,
+                        "Node " + node + " is unreachable, overloaded or runs an earlier release");
+            }
+            return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw inDoubt(node, "timed out");
+        } catch (CancellationException | ExecutionException e) {
+            throw inDoubt(node, "lost its connection");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw inDoubt(node, "was interrupted");
+        } finally {
+            pending.remove(request.id());
+        }
+    }
+
+    private static ManagementException inDoubt(NodeId node, String cause) {
+        return new ManagementException(
+                Reason.FAILED,
+                "The request to node %s %s; it may have been applied".formatted(node, cause));
+    }
+
+    @Override
+    public void received(NodeId from, ByteBuffer message) {
+        byte[] bytes = new byte[message.remaining()];
+        message.get(bytes);
+        // The I/O thread also carries heartbeats, so it does not parse JSON.
+        Thread.startVirtualThread(() -> dispatch(from, bytes));
+    }
+
+    private void dispatch(NodeId from, byte[] bytes) {
+        try {
+            CallMessage message = CallMessage.decode(bytes);
+            Pending call = pending.get(message.id());
+            if (message.kind() == Kind.REQUEST) {
+                accept(from, message);
+            } else if (call != null && call.node().equals(from)) {
+                call.response().complete(message);
+            }
+        } catch (IOException e) {
+            LOG.warn("Ignored a malformed management message from node {}", from);
+        }
+    }
+
+    private void accept(NodeId from, CallMessage request) {
+        if (!permits.tryAcquire()) {
+            respond(
+                    from,
+                    request.error(
+                            Reason.FAILED, "Node " + transport.self() + " is busy; retry later"));
+            return;
+        }
+        try {
+            respond(from, handle(request));
+        } finally {
+            permits.release();
+        }
+    }
+
+    private CallMessage handle(CallMessage request) {
+        try {
+            activateHandlers.run();
+            Function<CallMessage, Object> handler = handlers.get(request.name());
+            return handler == null
+                    ? request.error(
+                            Reason.FAILED,
+                            "Node %s is starting or does not support %s"
+                                    .formatted(transport.self(), request.name()))
+                    : CallMessage.of(Kind.RESPONSE, request.id(), "", handler.apply(request));
+        } catch (ManagementException e) {
+            return request.error(e.reason(), e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.error("Management call {} failed", request.name(), e);
+            return request.error(
+                    Reason.FAILED, "Internal error on node " + transport.self() + "; see its log");
+        }
+    }
+
+    private void respond(NodeId to, CallMessage response) {
+        ByteBuffer bytes;
+        try {
+            bytes = response.encode();
+        } catch (ManagementException tooLarge) {
+            bytes = response.error(tooLarge.reason(), tooLarge.getMessage()).encode();
+        }
+        if (!channel.join().send(to, bytes)) {
+            LOG.warn("Failed to send a management response to node {}", to);
+        }
+    }
+
+    @Override
+    public void disconnected(NodeId peer) {
+        pending.values().stream()
+                .filter(call -> call.node().equals(peer))
+                .forEach(call -> call.response().cancel(false));
+    }
+
+    @Deactivate
+    @Override
+    public void close() {
+        channel.join().close();
+        pending.values().forEach(call -> call.response().cancel(false));
+    }
+}
