@@ -2,6 +2,8 @@ package io.waystation.controller;
 
 import io.waystation.controller.GroupCommand.Configure;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.topology.GroupDefinition;
+import io.waystation.spi.topology.Topology;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,8 @@ public record ControllerState(
         Configuration configuration,
         KeyValues keyValues,
         VoterSet voters,
-        Elections elections) {
+        Elections elections,
+        Topology topology) {
     /** Before the first command. */
     public static final ControllerState EMPTY =
             new ControllerState(
@@ -28,6 +31,16 @@ public record ControllerState(
 
     public ControllerState {
         groups = Collections.unmodifiableMap(new TreeMap<>(groups));
+    }
+
+    /** Creates a state without a topology, as at feature level 1. */
+    public ControllerState(
+            Map<GroupName, GroupRecord> groups,
+            Configuration configuration,
+            KeyValues keyValues,
+            VoterSet voters,
+            Elections elections) {
+        this(groups, configuration, keyValues, voters, elections, Topology.EMPTY);
     }
 
     /** Of groups in any order; its consoles share nothing yet, and nobody has told of elections. */
@@ -39,11 +52,15 @@ public record ControllerState(
     }
 
     public ControllerState with(KeyValues changed) {
-        return new ControllerState(groups, configuration, changed, voters, elections);
+        return new ControllerState(groups, configuration, changed, voters, elections, topology);
     }
 
     public ControllerState with(Elections changed) {
-        return new ControllerState(groups, configuration, keyValues, voters, changed);
+        return new ControllerState(groups, configuration, keyValues, voters, changed, topology);
+    }
+
+    public ControllerState with(Topology changed) {
+        return new ControllerState(groups, configuration, keyValues, voters, elections, changed);
     }
 
     /**
@@ -67,6 +84,7 @@ public record ControllerState(
             }
             case ChangeVoters change -> apply(change);
             case NoteElection note -> apply(note);
+            case ChangeTopology change -> TopologyRules.apply(this, change);
         };
     }
 
@@ -86,11 +104,32 @@ public record ControllerState(
         if (result.verdict() != Verdict.CONFIRMED) {
             return new Outcome(result.verdict(), this);
         }
-        Map<GroupName, GroupRecord> all = new TreeMap<>(groups);
-        all.replaceAll((name, group) -> group.withOptions(result.configuration().ofGroup(name)));
         return new Outcome(
                 Verdict.CONFIRMED,
-                new ControllerState(all, result.configuration(), keyValues, voters, elections));
+                new ControllerState(
+                                groups,
+                                result.configuration(),
+                                keyValues,
+                                voters,
+                                elections,
+                                topology)
+                        .withCurrentOptions());
+    }
+
+    /** Brings the options of all groups up to date with the configuration and the topology. */
+    ControllerState withCurrentOptions() {
+        Map<GroupName, GroupRecord> all = new TreeMap<>(groups);
+        all.replaceAll((name, group) -> group.withOptions(optionsOf(name)));
+        return new ControllerState(all, configuration, keyValues, voters, elections, topology);
+    }
+
+    /** A group that counts zones also receives the zone of each node, as {@code zone.NODE}. */
+    private Map<String, String> optionsOf(GroupName group) {
+        Map<String, String> options = new TreeMap<>(configuration.ofGroup(group));
+        if (options.containsKey("minZones")) {
+            topology.nodes().forEach((id, node) -> options.put("zone." + id, node.zone()));
+        }
+        return options;
     }
 
     private Outcome apply(ChangeVoters command) {
@@ -105,7 +144,7 @@ public record ControllerState(
         VoterSet next = new VoterSet(voters.version() + 1, command.members());
         return new Outcome(
                 Verdict.CONFIRMED,
-                new ControllerState(all, configuration, keyValues, next, elections));
+                new ControllerState(all, configuration, keyValues, next, elections, topology));
     }
 
     private Outcome apply(GroupCommand command) {
@@ -129,6 +168,7 @@ public record ControllerState(
     private Outcome configureNew(Configure command) {
         boolean isLegal =
                 !command.members().isEmpty()
+                        && !topology.deletedGroups().contains(command.group())
                         && new HashSet<>(command.members()).size() == command.members().size();
         return isLegal
                 ? new Outcome(
@@ -137,13 +177,24 @@ public record ControllerState(
                                 GroupRecord.of(
                                         command.group(),
                                         command.members(),
-                                        configuration.ofGroup(command.group()))))
+                                        optionsOf(command.group()))))
                 : new Outcome(Verdict.INVALID, this);
     }
 
     private ControllerState with(GroupRecord group) {
         Map<GroupName, GroupRecord> all = new TreeMap<>(groups);
         all.put(group.group(), group);
-        return new ControllerState(all, configuration, keyValues, voters, elections);
+        return new ControllerState(
+                all, configuration, keyValues, voters, elections, topologyWith(group));
+    }
+
+    private Topology topologyWith(GroupRecord group) {
+        GroupDefinition definition = topology.groups().get(group.group());
+        if (definition == null || definition.members().equals(group.members())) {
+            return topology;
+        }
+        TopologyDraft draft = new TopologyDraft(this);
+        draft.groups.put(group.group(), definition.withMembers(group.members()));
+        return draft.topology();
     }
 }

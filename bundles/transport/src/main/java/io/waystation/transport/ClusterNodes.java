@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
@@ -31,6 +32,8 @@ final class ClusterNodes {
     private final NodeId self;
     private final @Nullable Path file;
     private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentSkipListMap<>();
+
+    private final Set<NodeId> removed = ConcurrentHashMap.newKeySet();
 
     private ClusterNodes(NodeId self, @Nullable Path file) {
         this.self = self;
@@ -73,7 +76,9 @@ final class ClusterNodes {
         NodeId node = new NodeId(entry.substring(0, at));
         String host = entry.substring(at + 1, colon).replaceAll("^\\[|]$", "");
         int port = Integer.parseInt(entry.substring(colon + 1));
-        return addresses.putIfAbsent(node, InetSocketAddress.createUnresolved(host, port)) == null;
+        return !removed.contains(node)
+                && addresses.putIfAbsent(node, InetSocketAddress.createUnresolved(host, port))
+                        == null;
     }
 
     /**
@@ -93,6 +98,11 @@ final class ClusterNodes {
             keep(file);
         }
         return news;
+    }
+
+    /** Drops a peer and ignores later introductions of it. Returns whether it was listed. */
+    synchronized boolean forget(NodeId node) {
+        return !node.equals(self) && removed.add(node) && addresses.remove(node) != null;
     }
 
     private void keep(Path kept) {

@@ -24,14 +24,14 @@ import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
+import io.waystation.spi.transport.PeerDirectory;
 import io.waystation.transport.features.PeerLevels;
 
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,7 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Of a node of a cluster: a port for those that call this node, and calls to the others. */
 @SuppressWarnings("FutureReturnValueIgnored")
-public final class TcpTransport implements NodeTransport, AutoCloseable {
+public final class TcpTransport implements NodeTransport, PeerDirectory, AutoCloseable {
     /** After so long without a sound a peer counts as gone. */
     static final int SILENCE_MS_MAX = 3_000;
 
@@ -78,7 +78,7 @@ public final class TcpTransport implements NodeTransport, AutoCloseable {
     private final Switchboard switchboard = new Switchboard();
     private final RefusalLog refusals = new RefusalLog();
     private final Set<Channel> strangers = new HashSet<>();
-    private final List<Dialer> dialers = new ArrayList<>();
+    private final Map<NodeId, Dialer> dialers = new HashMap<>();
 
     private TcpTransport(
             ClusterNodes nodes,
@@ -168,7 +168,7 @@ public final class TcpTransport implements NodeTransport, AutoCloseable {
                             refusals,
                             () -> switchboard.isConnected(peer),
                             nodes.isDialled(peer) ? 0 : PATIENCE_MS);
-            dialers.add(dialer);
+            dialers.put(peer, dialer);
             dialer.start();
         }
     }
@@ -272,6 +272,22 @@ public final class TcpTransport implements NodeTransport, AutoCloseable {
         return end;
     }
 
+    @Override
+    public void forget(Set<NodeId> removed) {
+        for (NodeId node : removed) {
+            if (nodes.forget(node)) {
+                onLoop(() -> stopDialing(node));
+            }
+        }
+    }
+
+    private void stopDialing(NodeId node) {
+        Dialer dialer = dialers.remove(node);
+        if (dialer != null) {
+            dialer.close();
+        }
+    }
+
     private void close(ChannelEnd end) {
         if (open.get(end.name()) == end) {
             onLoop(() -> switchboard.remove(end));
@@ -294,7 +310,7 @@ public final class TcpTransport implements NodeTransport, AutoCloseable {
         port.close().awaitUninterruptibly();
         onLoop(
                 () -> {
-                    dialers.forEach(Dialer::close);
+                    dialers.values().forEach(Dialer::close);
                     switchboard.close();
                 });
         threads.shutdownGracefully(0, CLOSE_MS, TimeUnit.MILLISECONDS)

@@ -8,6 +8,7 @@ import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
+import io.waystation.spi.transport.PeerDirectory;
 import io.waystation.transport.features.NodeFeatures;
 
 import org.osgi.service.component.annotations.Activate;
@@ -26,7 +27,7 @@ import java.util.Set;
         immediate = true,
         configurationPid = {"io.waystation.node", "io.waystation.transport"},
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class TransportComponent implements NodeTransport, ClusterUpgrade {
+public final class TransportComponent implements NodeTransport, PeerDirectory, ClusterUpgrade {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransportComponent.class);
 
@@ -114,6 +115,13 @@ public final class TransportComponent implements NodeTransport, ClusterUpgrade {
     @Override
     public NodeChannel open(String name, ChannelListener listener) {
         return transport.open(name, listener);
+    }
+
+    @Override
+    public void forget(Set<NodeId> removed) {
+        if (transport instanceof TcpTransport tcp) {
+            tcp.forget(removed);
+        }
     }
 
     @Deactivate

@@ -3,12 +3,14 @@ package io.waystation.controller.node;
 import io.waystation.controller.ConfigurationDocument;
 import io.waystation.controller.KeyValueStore;
 import io.waystation.controller.MastershipAdmin;
+import io.waystation.controller.TopologyAdmin;
 import io.waystation.raft.RaftGroups;
 import io.waystation.raft.RaftTimes;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.transport.NodeTransport;
+import io.waystation.spi.transport.PeerDirectory;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -54,6 +56,7 @@ public final class ControllerComponent {
     }
 
     private final ControllerNode node;
+    private final TopologySync sync;
     private final List<ServiceRegistration<?>> services;
 
     /**
@@ -65,7 +68,9 @@ public final class ControllerComponent {
             Settings settings,
             BundleContext context,
             @Reference NodeTransport transport,
-            @Reference RaftGroups groups) {
+            @Reference RaftGroups groups,
+            @Reference LocalTopology topology,
+            @Reference PeerDirectory peers) {
         ControllerOptions options =
                 ControllerOptions.of(
                         new NodeId(settings.node_id()),
@@ -85,8 +90,11 @@ public final class ControllerComponent {
                         RaftTimes.DEFAULT,
                         environment,
                         BootClock.of(environment.clock()));
+        sync = new TopologySync(topology, node.mastership(), peers, environment);
         services =
                 List.of(
+                        context.registerService(
+                                TopologyAdmin.class, node.mastership().topology(), null),
                         context.registerService(MastershipProvider.class, node.mastership(), null),
                         context.registerService(
                                 MastershipAdmin.class, node.mastership().admin(), null),
@@ -101,6 +109,7 @@ public final class ControllerComponent {
     @Deactivate
     public void close() {
         services.forEach(ServiceRegistration::unregister);
+        sync.close();
         node.close();
     }
 }

@@ -8,10 +8,12 @@ import io.waystation.controller.KeyValues;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.protocol.RecordCodec;
 import io.waystation.controller.protocol.RecordCodec.Snapshot;
+import io.waystation.controller.protocol.TopologyCodec;
 import io.waystation.controller.schema.Schema;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.topology.Topology;
 
 import org.h2.jdbcx.JdbcDataSource;
 
@@ -52,6 +54,9 @@ final class ControllerDatabase implements AutoCloseable {
                     "CREATE TABLE IF NOT EXISTS agreement"
                             + " (name VARCHAR(64) PRIMARY KEY, version BIGINT NOT NULL)");
 
+    private static final List<String> TOPOLOGY_TABLE =
+            List.of("CREATE TABLE IF NOT EXISTS topology (record BLOB NOT NULL)");
+
     private final Connection state;
     private final Connection agreements;
 
@@ -84,7 +89,7 @@ final class ControllerDatabase implements AutoCloseable {
     }
 
     private void makeTables() {
-        transaction(state, Schema.of("controller", TABLES)::migrate);
+        transaction(state, new Schema("controller", List.of(TABLES, TOPOLOGY_TABLE))::migrate);
     }
 
     /** What was applied, and up to which index. */
@@ -131,9 +136,18 @@ final class ControllerDatabase implements AutoCloseable {
                     index,
                     ControllerState.of(groups, configuration, voters)
                             .with(keyValues)
-                            .with(elections));
+                            .with(elections)
+                            .with(topology(statement)));
         } catch (SQLException e) {
             throw failed("cannot be read", e);
+        }
+    }
+
+    private static Topology topology(Statement statement) throws SQLException {
+        try (ResultSet rows = statement.executeQuery("SELECT record FROM topology")) {
+            return rows.next()
+                    ? TopologyCodec.decode(ByteBuffer.wrap(rows.getBytes(1)))
+                    : Topology.EMPTY;
         }
     }
 
@@ -159,6 +173,9 @@ final class ControllerDatabase implements AutoCloseable {
                     if (!after.elections().equals(before.elections())) {
                         put(connection, after.elections());
                     }
+                    if (after.topology().revision() != before.topology().revision()) {
+                        put(connection, after.topology());
+                    }
                     setIndex(connection, index);
                 });
         if (!after.voters().equals(before.voters())) {
@@ -181,6 +198,7 @@ final class ControllerDatabase implements AutoCloseable {
                     put(connection, snapshot.state().keyValues());
                     put(connection, snapshot.state().voters());
                     put(connection, snapshot.state().elections());
+                    put(connection, snapshot.state().topology());
                     setIndex(connection, snapshot.index());
                 });
         force(state);
@@ -211,6 +229,17 @@ final class ControllerDatabase implements AutoCloseable {
 
     private static void put(Connection connection, Elections elections) throws SQLException {
         put(connection, "election", RecordCodec.encode(elections));
+    }
+
+    private static void put(Connection connection, Topology topology) throws SQLException {
+        put(connection, "topology", TopologyCodec.encode(topology));
+        try (PreparedStatement statement =
+                connection.prepareStatement("DELETE FROM broker_group WHERE name = ?")) {
+            for (GroupName deleted : topology.deletedGroups()) {
+                statement.setString(1, deleted.value());
+                statement.execute();
+            }
+        }
     }
 
     /** As the only row of a table. */

@@ -1,6 +1,7 @@
 package io.waystation.controller.protocol;
 
 import io.waystation.controller.ChangeKeyValues;
+import io.waystation.controller.ChangeTopology;
 import io.waystation.controller.ChangeVoters;
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.GroupCommand;
@@ -42,6 +43,7 @@ public final class CommandCodec {
     private static final int CHANGE_VOTERS = 11;
     private static final int EXTEND_REACH = 12;
     private static final int NOTE_ELECTION = 13;
+    private static final int CHANGE_TOPOLOGY = 14;
 
     private CommandCodec() {}
 
@@ -80,6 +82,7 @@ public final class CommandCodec {
             case ChangeVoters change ->
                     RecordCodec.write(out.number(change.expectedVersion()), change.members());
             case NoteElection note -> ElectionCodec.write(out.group(note.group()), note.election());
+            case ChangeTopology change -> TopologyCodec.write(out, change);
         }
     }
 
@@ -149,6 +152,7 @@ public final class CommandCodec {
             case ChangeKeyValues change -> CHANGE_KEY_VALUES;
             case ChangeVoters change -> CHANGE_VOTERS;
             case NoteElection note -> NOTE_ELECTION;
+            case ChangeTopology change -> CHANGE_TOPOLOGY;
         };
     }
 
@@ -173,6 +177,7 @@ public final class CommandCodec {
             case CHANGE_KEY_VALUES -> new ChangeKeyValues(in.number(), in.number(), in.texts());
             case CHANGE_VOTERS -> new ChangeVoters(in.number(), RecordCodec.members(in));
             case NOTE_ELECTION -> new NoteElection(in.group(), ElectionCodec.election(in));
+            case CHANGE_TOPOLOGY -> TopologyCodec.command(in);
             default -> read(in, kind, in.group());
         };
     }

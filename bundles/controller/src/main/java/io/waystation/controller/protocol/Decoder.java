@@ -58,6 +58,10 @@ final class Decoder {
                 "The controller does not know the " + what + " " + number);
     }
 
+    boolean hasRemaining() {
+        return bytes.hasRemaining();
+    }
+
     int tag() {
         return Byte.toUnsignedInt(bytes.get());
     }

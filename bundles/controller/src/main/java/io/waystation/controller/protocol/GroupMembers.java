@@ -9,6 +9,8 @@ import io.waystation.controller.protocol.Message.Wished;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.Placement;
+import io.waystation.spi.topology.GroupDefinition;
+import io.waystation.spi.topology.Topology;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,18 +55,24 @@ final class GroupMembers {
     }
 
     /** Members that are not heard of may not know that they are. */
-    void invite(GroupRecord group) {
+    void invite(GroupRecord group, Topology topology) {
         if (group.isSelfElected() && selfElected.isKnown(group.group())) {
             List<NodeId> wanted = group.wanted();
             wanted.stream()
                     .filter(node -> !selfElected.isHeard(group.group(), node, ports.nowNs()))
                     .forEach(node -> place(group, wanted, node));
-        } else if (!group.isNew()) {
+        } else if (!group.isNew() || isCreated(group, topology)) {
             Set<NodeId> reachable = heard.ends(group, ports.nowNs()).keySet();
             group.members().stream()
                     .filter(member -> !reachable.contains(member))
                     .forEach(member -> place(group, group.members(), member));
         }
+    }
+
+    /** Such a group is in no settings file, so even its first members must be notified. */
+    private static boolean isCreated(GroupRecord group, Topology topology) {
+        GroupDefinition definition = topology.groups().get(group.group());
+        return definition != null && definition.origin() == GroupDefinition.Origin.CREATED;
     }
 
     /** Tells a node that it is no member. */

@@ -1,6 +1,7 @@
 package io.waystation.controller.protocol;
 
 import io.waystation.controller.ChangeKeyValues;
+import io.waystation.controller.ChangeTopology;
 import io.waystation.controller.ChangeVoters;
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
@@ -17,6 +18,7 @@ import io.waystation.controller.GroupRecord;
 import io.waystation.controller.NoteElection;
 import io.waystation.controller.Reaches;
 import io.waystation.controller.ReplaceConfiguration;
+import io.waystation.controller.TopologyChange;
 import io.waystation.controller.Verdict;
 import io.waystation.controller.VoterPromises;
 import io.waystation.controller.protocol.Message.HandOverOrder;
@@ -28,6 +30,7 @@ import io.waystation.controller.protocol.Message.ReplicaBeat;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.LogEnd;
+import io.waystation.spi.topology.Topology;
 
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +90,7 @@ final class LeadingVoter {
     void tick() {
         proposedNs.values().removeIf(timeNs -> ports.nowNs() - timeNs > AGAIN_NS);
         configure();
+        decommission();
         List<Question> questions = new ArrayList<>();
         for (GroupRecord group : state.groups().values()) {
             if (!group.isSelfElected()) {
@@ -94,7 +98,7 @@ final class LeadingVoter {
                 relieve(group);
                 extend(group);
             }
-            members.invite(group);
+            members.invite(group, state.topology());
         }
         if (!questions.isEmpty()) {
             state.voters().nodes().forEach(voter -> ports.send(voter, new Questions(questions)));
@@ -115,6 +119,20 @@ final class LeadingVoter {
             if (change != null) {
                 consider(change);
             }
+        }
+    }
+
+    private void decommission() {
+        Topology topology = state.topology();
+        if (!topology.leavingNodes().isEmpty()) {
+            // In whole seconds, so that a proposal in flight is not repeated at every tick.
+            long timeMs = ports.wallMs() / 1_000 * 1_000;
+            consider(
+                    new ChangeTopology(
+                            topology.revision(),
+                            "controller",
+                            timeMs,
+                            new TopologyChange.ContinueDecommission()));
         }
     }
 
@@ -158,6 +176,7 @@ final class LeadingVoter {
             }
             case ReplaceConfiguration replace -> consider(replace);
             case ChangeKeyValues change -> consider(change);
+            case ChangeTopology change -> consider(change);
             case GroupCommand ofGroup -> propose(ofGroup);
             case ChangeVoters change -> {
                 // Only whoever leads can know when one is due.

@@ -1,5 +1,6 @@
 package io.waystation.controller.protocol;
 
+import io.waystation.controller.ControllerState;
 import io.waystation.controller.LastWord;
 import io.waystation.controller.NoteElection;
 import io.waystation.controller.ReplicaView;
@@ -23,12 +24,14 @@ import io.waystation.controller.protocol.Message.RollCall;
 import io.waystation.controller.protocol.Message.SelfElected;
 import io.waystation.controller.protocol.Message.Told;
 import io.waystation.controller.protocol.Message.Wished;
+import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.mastership.GroupWish;
 import io.waystation.spi.mastership.Placement;
 
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
 
 /** Messages as bytes: a version, a kind, the fields in the order of their record. */
 public final class MessageCodec {
@@ -77,6 +80,7 @@ public final class MessageCodec {
                 RecordCodec.write(out, knowledge.state());
                 out.each(knowledge.replicas(), MessageCodec::write)
                         .each(knowledge.lastWords(), MessageCodec::write);
+                TopologyCodec.writeTrailer(out, knowledge.state().topology());
             }
             case HandOverOrder order ->
                     out.tag(HAND_OVER)
@@ -148,13 +152,7 @@ public final class MessageCodec {
                                                     each.flag(),
                                                     each.flag())));
             case INQUIRY -> new Inquiry(in.number());
-            case KNOWLEDGE ->
-                    new Knowledge(
-                            in.number(),
-                            in.nodeOrNone(),
-                            RecordCodec.state(in),
-                            in.each(MessageCodec::replica),
-                            in.each(MessageCodec::lastWord));
+            case KNOWLEDGE -> knowledge(in);
             case HAND_OVER -> new HandOverOrder(in.group(), in.number(), in.node());
             case PLACED -> new Placed(new Placement(in.group(), in.each(Decoder::node)));
             case SELF_ELECTED -> new SelfElected(in.group(), in.each(Decoder::node), in.texts());
@@ -181,6 +179,16 @@ public final class MessageCodec {
         out.orNone(beat.masterIn(), Encoder::term).number(beat.version());
         RecordCodec.write(out, beat.end());
         out.texts(beat.options()).number(beat.limit());
+    }
+
+    private static Knowledge knowledge(Decoder in) {
+        long number = in.number();
+        NodeId leader = in.nodeOrNone();
+        ControllerState state = RecordCodec.state(in);
+        List<ReplicaView> replicas = in.each(MessageCodec::replica);
+        List<LastWord> lastWords = in.each(MessageCodec::lastWord);
+        return new Knowledge(
+                number, leader, state.with(TopologyCodec.trailer(in)), replicas, lastWords);
     }
 
     private static ReplicaBeat beat(Decoder in) {

@@ -7,6 +7,7 @@ import io.waystation.controller.KeyValueStore;
 import io.waystation.controller.LeaseTimes;
 import io.waystation.controller.MastershipAdmin;
 import io.waystation.controller.NoteElection;
+import io.waystation.controller.TopologyAdmin;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.protocol.Message.Beats;
 import io.waystation.controller.protocol.Message.Electorate;
@@ -125,6 +126,11 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
     /** What the consoles of the cluster share, for the one of this node. */
     public KeyValueStore keyValues() {
         return new KeyValueChanges(inquiries, this);
+    }
+
+    /** Returns the means to change the topology from this node. */
+    public TopologyAdmin topology() {
+        return new TopologyChanges(inquiries, this);
     }
 
     /** A message has come from a node, perhaps from this one. */

@@ -160,6 +160,7 @@ public final class RecordCodec {
     public static ByteBuffer encode(long index, ControllerState state) {
         Encoder out = new Encoder().tag(VERSION).number(index);
         write(out, state);
+        TopologyCodec.writeTrailer(out, state.topology());
         return out.done();
     }
 
@@ -174,7 +175,8 @@ public final class RecordCodec {
                 bytes,
                 in -> {
                     int version = version(in);
-                    return new Snapshot(in.number(), state(in, version));
+                    return new Snapshot(
+                            in.number(), state(in, version).with(TopologyCodec.trailer(in)));
                 });
     }
 

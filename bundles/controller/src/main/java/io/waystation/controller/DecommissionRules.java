@@ -1,0 +1,107 @@
+package io.waystation.controller;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.NodeId;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Takes a node out of the cluster in three steps: add its replacements, remove its replicas and its
+ * vote once all that stay have caught up, and forget it when nothing refers to it. The steps only
+ * edit the desired members and voters, which the controller leader brings about.
+ */
+final class DecommissionRules {
+    private DecommissionRules() {}
+
+    static void start(TopologyDraft draft, TopologyChange.Decommission start) {
+        NodeId node = start.node();
+        if (draft.removedNodes.contains(node) || !draft.leavingNodes.add(node)) {
+            return;
+        }
+        for (GroupRecord group : draft.before.groups().values()) {
+            NodeId replacement = start.replacements().get(group.group());
+            if (replacement != null) {
+                draft.checkBroker(replacement);
+                put(draft, membersKey(group), plus(group.wanted(), replacement));
+            } else {
+                Check.input(
+                        !staying(draft, group.wanted()).isEmpty(),
+                        "Node %s has the only replica of broker group %s",
+                        node,
+                        group.group());
+            }
+        }
+        NodeId voter = start.voter();
+        List<NodeId> voters = desiredVoters(draft.before);
+        if (voter != null) {
+            put(draft, Configuration.VOTERS, plus(voters, draft.activeNode(voter).id()));
+        } else {
+            Check.input(
+                    !staying(draft, voters).isEmpty(),
+                    "Node %s is the only controller voter",
+                    node);
+        }
+    }
+
+    static void cancel(TopologyDraft draft, NodeId node) {
+        Check.input(!draft.removedNodes.contains(node), "Node %s is already decommissioned", node);
+        draft.leavingNodes.remove(node);
+    }
+
+    static void advance(TopologyDraft draft) {
+        ControllerState state = draft.before;
+        Set<NodeId> inUse = new TreeSet<>(state.voters().nodes());
+        inUse.addAll(desiredVoters(state));
+        for (GroupRecord group : state.groups().values()) {
+            // A self-electing group reports a member only after it has caught up.
+            Predicate<NodeId> isReady =
+                    group.isSelfElected() ? group.members()::contains : group::hasAll;
+            shrink(draft, membersKey(group), group.wanted(), isReady);
+            inUse.addAll(group.members());
+            inUse.addAll(group.wanted());
+        }
+        shrink(draft, Configuration.VOTERS, desiredVoters(state), state.voters().nodes()::contains);
+        for (NodeId node : state.topology().leavingNodes()) {
+            if (!inUse.contains(node)) {
+                draft.leavingNodes.remove(node);
+                draft.nodes.remove(node);
+                draft.removedNodes.add(node);
+                draft.values.remove(Configuration.drainedKey(node.value()));
+            }
+        }
+    }
+
+    private static void shrink(
+            TopologyDraft draft, String key, List<NodeId> desired, Predicate<NodeId> isReady) {
+        List<NodeId> staying = staying(draft, desired);
+        if (!staying.isEmpty() && !staying.equals(desired) && staying.stream().allMatch(isReady)) {
+            put(draft, key, staying);
+        }
+    }
+
+    private static List<NodeId> desiredVoters(ControllerState state) {
+        List<NodeId> configured = state.configuration().voters();
+        return configured.isEmpty() ? List.copyOf(state.voters().nodes()) : configured;
+    }
+
+    private static List<NodeId> staying(TopologyDraft draft, List<NodeId> nodes) {
+        return nodes.stream().filter(node -> !draft.leavingNodes.contains(node)).toList();
+    }
+
+    private static List<NodeId> plus(List<NodeId> nodes, NodeId added) {
+        return Stream.concat(nodes.stream(), Stream.of(added)).distinct().toList();
+    }
+
+    private static String membersKey(GroupRecord group) {
+        return Configuration.key(group.group(), Configuration.MEMBERS);
+    }
+
+    private static void put(TopologyDraft draft, String key, List<NodeId> nodes) {
+        draft.values.put(key, nodes.stream().map(NodeId::value).collect(Collectors.joining("+")));
+    }
+}

@@ -1,0 +1,60 @@
+package io.waystation.controller;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.topology.GroupDefinition;
+import io.waystation.spi.topology.NodeInfo;
+import io.waystation.spi.topology.Topology;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A change of the topology. Each is idempotent: applied twice in a row, it has no further effect.
+ */
+public sealed interface TopologyChange {
+    /**
+     * A node reports itself.
+     *
+     * @param seeds the groups of its settings, in their order; only undefined ones are adopted
+     */
+    record RegisterNode(String clusterId, NodeInfo node, List<GroupDefinition> seeds)
+            implements TopologyChange {}
+
+    /** A node returns its copy to a controller that has lost its data. */
+    record Restore(Topology copy) implements TopologyChange {}
+
+    /**
+     * Creates a broker group.
+     *
+     * @param options its first values in the configuration document, by option name
+     */
+    record CreateGroup(GroupDefinition group, Map<String, String> options)
+            implements TopologyChange {}
+
+    /** Moves a group to another port on all of its nodes. */
+    record MovePort(GroupName group, int portOffset) implements TopologyChange {}
+
+    /** Makes a group refuse new messages, or accept them again. */
+    record SetDraining(GroupName group, boolean isDraining) implements TopologyChange {}
+
+    /** Deletes a draining group. The caller has checked what it still stores. */
+    record DeleteGroup(GroupName group) implements TopologyChange {}
+
+    /**
+     * Starts decommissioning a node.
+     *
+     * @param replacements the node that receives a new replica, for each group that gets one
+     * @param voter the node that takes over its vote, if any
+     */
+    record Decommission(NodeId node, Map<GroupName, NodeId> replacements, @Nullable NodeId voter)
+            implements TopologyChange {}
+
+    /** Stops decommissioning a node. Steps that were taken are not undone. */
+    record CancelDecommission(NodeId node) implements TopologyChange {}
+
+    /** Takes the decommissioning steps that have become safe. The controller leader proposes it. */
+    record ContinueDecommission() implements TopologyChange {}
+}

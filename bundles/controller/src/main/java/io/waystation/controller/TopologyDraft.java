@@ -1,0 +1,132 @@
+package io.waystation.controller;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.topology.GroupDefinition;
+import io.waystation.spi.topology.NodeInfo;
+import io.waystation.spi.topology.Topology;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** A mutable copy of the state that one topology command can change. Not thread-safe. */
+final class TopologyDraft {
+    final ControllerState before;
+    final Map<NodeId, NodeInfo> nodes = new TreeMap<>();
+    final Set<NodeId> leavingNodes = new TreeSet<>();
+    final Set<NodeId> removedNodes = new TreeSet<>();
+    final Map<GroupName, GroupDefinition> groups = new TreeMap<>();
+    final Set<GroupName> deletedGroups = new TreeSet<>();
+
+    /** The values of the configuration document. */
+    final Map<String, String> values;
+
+    String clusterId = "";
+    @Nullable GroupName jmsHome;
+    private long revision;
+
+    TopologyDraft(ControllerState before) {
+        this.before = before;
+        values = new TreeMap<>(before.configuration().values());
+        merge(before.topology());
+    }
+
+    /** Adds a topology, whose entries take precedence. */
+    void merge(Topology topology) {
+        revision = topology.revision();
+        clusterId = topology.clusterId();
+        jmsHome = topology.jmsHome();
+        nodes.putAll(topology.nodes());
+        leavingNodes.addAll(topology.leavingNodes());
+        removedNodes.addAll(topology.removedNodes());
+        groups.putAll(topology.groups());
+        deletedGroups.addAll(topology.deletedGroups());
+        nodes.keySet().removeAll(removedNodes);
+        groups.keySet().removeAll(deletedGroups);
+    }
+
+    GroupDefinition group(GroupName name) {
+        GroupDefinition group = groups.get(name);
+        Check.input(group != null, "There is no broker group %s", name);
+        return Objects.requireNonNull(group);
+    }
+
+    /** Returns a node that may be given replicas or a vote. */
+    NodeInfo activeNode(NodeId id) {
+        NodeInfo node = nodes.get(id);
+        Check.input(node != null, "There is no node %s; the nodes are %s", id, nodes.keySet());
+        Check.input(!leavingNodes.contains(id), "Node %s is being decommissioned", id);
+        return Objects.requireNonNull(node);
+    }
+
+    void checkBroker(NodeId id) {
+        Check.input(activeNode(id).isBroker(), "Node %s does not have the broker role", id);
+    }
+
+    /** Returns the drafted topology, with a new revision if it has changed. */
+    Topology topology() {
+        return at(revision).equals(before.topology()) ? before.topology() : at(revision + 1);
+    }
+
+    private Topology at(long number) {
+        return new Topology(
+                number,
+                clusterId,
+                nodes,
+                leavingNodes,
+                removedNodes,
+                groups,
+                deletedGroups,
+                jmsHome);
+    }
+
+    /**
+     * Returns the state after the command: every defined group has a record, no deleted one has.
+     */
+    ControllerState state(ChangeTopology command) {
+        Map<GroupName, GroupRecord> records = new TreeMap<>(before.groups());
+        groups.forEach(
+                (name, group) ->
+                        records.putIfAbsent(name, GroupRecord.of(name, group.members(), Map.of())));
+        records.keySet().removeAll(deletedGroups);
+        Map<GroupName, List<Election>> elections = new TreeMap<>(before.elections().byGroup());
+        elections.keySet().removeAll(deletedGroups);
+        return new ControllerState(
+                        records,
+                        configuration(command),
+                        before.keyValues(),
+                        before.voters(),
+                        new Elections(elections),
+                        topology())
+                .withCurrentOptions();
+    }
+
+    private Configuration configuration(ChangeTopology command) {
+        Configuration current = before.configuration();
+        if (values.equals(current.values())) {
+            return current;
+        }
+        // The request id only has to differ from that of the previous revision.
+        long request = current.history().isEmpty() ? 0 : current.history().getLast().request() + 1;
+        Configuration.Result result =
+                current.apply(
+                        new ReplaceConfiguration(
+                                request,
+                                command.author(),
+                                command.timeMs(),
+                                current.revision(),
+                                Revision.NONE,
+                                values));
+        Check.input(
+                result.verdict() == Verdict.CONFIRMED,
+                "The configuration document would exceed its size limits");
+        return result.configuration();
+    }
+}

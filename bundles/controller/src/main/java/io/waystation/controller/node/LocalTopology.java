@@ -1,0 +1,120 @@
+package io.waystation.controller.node;
+
+import io.waystation.controller.protocol.TopologyCodec;
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.topology.GroupDefinition;
+import io.waystation.spi.topology.NodeInfo;
+import io.waystation.spi.topology.Topology;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+
+/**
+ * Keeps this node's copy of the topology in {@code data/topology}. It depends on no other service,
+ * so the name server and the brokers start from it before the controller has a quorum. Thread-safe.
+ */
+@Component(
+        service = {ClusterTopology.class, LocalTopology.class},
+        immediate = true,
+        configurationPid = {
+            "io.waystation.node",
+            "io.waystation.transport",
+            "io.waystation.nameserver",
+            "io.waystation.broker",
+            "io.waystation.console"
+        })
+public final class LocalTopology implements ClusterTopology {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalTopology.class);
+
+    private final Path file;
+    private final NodeInfo self;
+    private final List<GroupDefinition> seeds;
+    private volatile Topology current;
+
+    // Guarded by this:
+    private Topology stored;
+
+    @Activate
+    public LocalTopology(Map<String, Object> settings, BundleContext context) {
+        this(new NodeDescription(settings), context.getBundle().getVersion().toString());
+    }
+
+    LocalTopology(NodeDescription description, String version) {
+        file = description.dataDirectory().resolve("topology");
+        self = description.node(version);
+        seeds = description.seeds(self);
+        stored = description.isStandalone() ? Topology.EMPTY : read(file);
+        current = stored;
+    }
+
+    private static Topology read(Path file) {
+        if (Files.notExists(file)) {
+            return Topology.EMPTY;
+        }
+        try {
+            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+            Check.input(
+                    bytes.remaining() > Integer.BYTES && bytes.getInt() == checksum(bytes),
+                    "the checksum does not match");
+            return TopologyCodec.decode(bytes);
+        } catch (IOException | WaystationException e) {
+            LOG.warn(
+                    "Cannot read {}: {}. It will be fetched from the controller",
+                    file,
+                    e.getMessage());
+            return Topology.EMPTY;
+        }
+    }
+
+    private static int checksum(ByteBuffer bytes) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes.duplicate());
+        return (int) checksum.getValue();
+    }
+
+    @Override
+    public Topology current() {
+        return current;
+    }
+
+    @Override
+    public NodeInfo self() {
+        return self;
+    }
+
+    List<GroupDefinition> seeds() {
+        return seeds;
+    }
+
+    /** Replaces the copy. It takes effect even if it cannot be stored, as on a full disk. */
+    synchronized void update(Topology next) throws IOException {
+        try {
+            if (!next.equals(stored)) {
+                ByteBuffer bytes = TopologyCodec.encode(next);
+                DurableFiles.replace(
+                        file,
+                        ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
+                                .putInt(checksum(bytes))
+                                .put(bytes)
+                                .array());
+                stored = next;
+            }
+        } finally {
+            current = next;
+        }
+    }
+}

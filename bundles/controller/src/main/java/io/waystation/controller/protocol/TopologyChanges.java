@@ -1,0 +1,59 @@
+package io.waystation.controller.protocol;
+
+import io.waystation.controller.ChangeTopology;
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.TopologyAdmin;
+import io.waystation.controller.TopologyChange;
+import io.waystation.controller.TopologyRules;
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.topology.Topology;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Submits a topology change until it is in effect, validating it again if another came first. */
+final class TopologyChanges implements TopologyAdmin {
+    private static final int ATTEMPTS_MAX = 10;
+
+    private final Inquiries inquiries;
+    private final NodeMastership node;
+
+    TopologyChanges(Inquiries inquiries, NodeMastership node) {
+        this.inquiries = inquiries;
+        this.node = node;
+    }
+
+    @Override
+    public CompletionStage<Topology> change(String author, TopologyChange change) {
+        return inquiries.view().thenCompose(view -> attempt(view.state(), author, change, 0));
+    }
+
+    private CompletionStage<Topology> attempt(
+            ControllerState state, String author, TopologyChange change, int attempts) {
+        node.environment().features().require(FeatureLevel.V2, "Changing the topology");
+        if (TopologyRules.isApplied(state, change)) {
+            return CompletableFuture.completedStage(state.topology());
+        }
+        Optional<String> refusal = TopologyRules.refusal(state, change);
+        Check.input(refusal.isEmpty(), "%s", refusal.orElse(""));
+        if (attempts == ATTEMPTS_MAX) {
+            throw new WaystationException(
+                    Category.RETRY, "The topology is being changed concurrently; try again");
+        }
+        long revision = state.topology().revision();
+        ChangeTopology command =
+                new ChangeTopology(revision, author, node.environment().clock().wallMs(), change);
+        return Pursuit.of(
+                        node,
+                        inquiries,
+                        command,
+                        next ->
+                                Optional.of(next)
+                                        .filter(each -> each.topology().revision() > revision))
+                .thenCompose(next -> attempt(next, author, change, attempts + 1));
+    }
+}

@@ -1,0 +1,63 @@
+package io.waystation.spi.topology;
+
+import io.waystation.spi.NodeId;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What a node reports about itself at each start. Immutable.
+ *
+ * @param version the release that it runs
+ * @param ports its listening ports by the key of their setting; 0 if chosen at each start
+ */
+public record NodeInfo(
+        NodeId id,
+        String zone,
+        List<String> roles,
+        String version,
+        Endpoints endpoints,
+        Map<String, Integer> ports) {
+    /** The key of the port from which the ports of broker groups are counted. */
+    public static final String BROKER_PORT = "broker.port";
+
+    /** Clears the consecutive ports of all other groups in {@code broker.groups}. */
+    private static final int COLLISION_SHIFT = 100;
+
+    /**
+     * Advertised addresses. All but the host are {@code host:port}, or empty if not served.
+     *
+     * @param routeExchange the address of the name server's Hazelcast member
+     */
+    public record Endpoints(
+            String host, String transport, String nameServer, String routeExchange) {}
+
+    public NodeInfo {
+        roles = List.copyOf(roles);
+        ports = Collections.unmodifiableMap(new TreeMap<>(ports));
+    }
+
+    /** Returns whether the node can host replicas. */
+    public boolean isBroker() {
+        return roles.contains("broker");
+    }
+
+    /** Returns the listening port of a group, or 0 if the node chooses it at each start. */
+    public int brokerPort(int portOffset) {
+        int base = ports.getOrDefault(BROKER_PORT, 0);
+        return base == 0 ? 0 : base + portOffset;
+    }
+
+    /**
+     * Returns the port offset of the group at an index of {@code broker.groups}: the index, unless
+     * that is the transport's port.
+     */
+    public int portOffsetAt(int index) {
+        int port = brokerPort(index);
+        boolean collides =
+                index > 0 && port != 0 && port == ports.getOrDefault("transport.port", 0);
+        return collides ? index + COLLISION_SHIFT : index;
+    }
+}

@@ -1,0 +1,89 @@
+package io.waystation.spi.topology;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * The nodes and broker groups of a cluster. Immutable. It is empty on a standalone node and below
+ * feature level 2.
+ *
+ * @param revision grows with every change
+ * @param clusterId of the cluster that it describes
+ * @param nodes those that have registered, including those that are leaving
+ * @param leavingNodes those that are being decommissioned
+ * @param removedNodes those that were decommissioned; their names are never used again
+ * @param deletedGroups their names are never used again
+ * @param jmsHome the group that stores JMS data; null while there is no group
+ */
+public record Topology(
+        long revision,
+        String clusterId,
+        Map<NodeId, NodeInfo> nodes,
+        Set<NodeId> leavingNodes,
+        Set<NodeId> removedNodes,
+        Map<GroupName, GroupDefinition> groups,
+        Set<GroupName> deletedGroups,
+        @Nullable GroupName jmsHome) {
+    /** The topology before the first node has registered. */
+    public static final Topology EMPTY =
+            new Topology(0, "", Map.of(), Set.of(), Set.of(), Map.of(), Set.of(), null);
+
+    public Topology {
+        nodes = Collections.unmodifiableMap(new TreeMap<>(nodes));
+        leavingNodes = Collections.unmodifiableSet(new TreeSet<>(leavingNodes));
+        removedNodes = Collections.unmodifiableSet(new TreeSet<>(removedNodes));
+        groups = Collections.unmodifiableMap(new TreeMap<>(groups));
+        deletedGroups = Collections.unmodifiableSet(new TreeSet<>(deletedGroups));
+    }
+
+    public boolean isEmpty() {
+        return revision == 0;
+    }
+
+    /** Returns the listening port of a group on a node, or 0 if it is unknown or not fixed. */
+    public int port(NodeId node, GroupName group) {
+        NodeInfo info = nodes.get(node);
+        GroupDefinition definition = groups.get(group);
+        return info == null || definition == null ? 0 : info.brokerPort(definition.portOffset());
+    }
+
+    public boolean isDraining(GroupName group) {
+        GroupDefinition definition = groups.get(group);
+        return definition != null && definition.isDraining();
+    }
+
+    /** Returns the addresses of the name servers, given those in the node's settings. */
+    public List<String> nameServers(List<String> seeds) {
+        return addresses(NodeInfo.Endpoints::nameServer, seeds);
+    }
+
+    /** Returns the addresses of the Hazelcast members, given those in the node's settings. */
+    public List<String> routeExchanges(List<String> seeds) {
+        return addresses(NodeInfo.Endpoints::routeExchange, seeds);
+    }
+
+    /**
+     * The two lists are never merged, because they may spell one address differently. The seeds
+     * apply until more nodes have registered or one was removed.
+     */
+    private List<String> addresses(Function<NodeInfo.Endpoints, String> kind, List<String> seeds) {
+        List<String> registered =
+                nodes.values().stream()
+                        .map(NodeInfo::endpoints)
+                        .map(kind)
+                        .filter(address -> !address.isEmpty())
+                        .toList();
+        boolean areSeedsOutdated = registered.size() > seeds.size() || !removedNodes.isEmpty();
+        return areSeedsOutdated && !registered.isEmpty() ? registered : seeds;
+    }
+}
