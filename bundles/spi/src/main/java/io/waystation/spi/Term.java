@@ -18,7 +18,7 @@ public record Term(long value) implements Comparable<Term> {
     }
 
     /**
-     * @param promotion 0 to 32767: grows only when the mirror of another site is promoted
+     * @param promotion 0 to 32767: grows when the group is restored from a backup
      * @param generation 0 to 65535: grows at a change of strategy and at an unclean election
      * @param number 0 to 2^32-1: the election's own
      */

@@ -122,4 +122,13 @@ public final class BatchBuilder {
             buffer = larger;
         }
     }
+
+    /** Returns a record that contains only an offset gap, so that a log continues at a position. */
+    public static BatchRecord gap(long position, long timeMs) {
+        BatchBuilder record = new BatchBuilder(1 << 7);
+        record.begin(position, timeMs);
+        var unused = record.beginEntry(EntryKind.HOLE, 1, 0);
+        record.endEntry();
+        return record.finish();
+    }
 }

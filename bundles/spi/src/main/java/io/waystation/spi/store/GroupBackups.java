@@ -24,4 +24,9 @@ public interface GroupBackups {
      *     open
      */
     BackupSummary backup(GroupName group, Path folder, BackupProgress progress);
+
+    /** Writes an incremental backup, given the directory of an earlier backup of the group. */
+    default BackupSummary backup(GroupName group, Path folder, Path base, BackupProgress progress) {
+        return backup(group, folder, progress);
+    }
 }

@@ -85,6 +85,22 @@ public interface GroupStore extends AutoCloseable {
     BackupSummary backup(Path folder, BackupOrigin origin, BackupProgress progress);
 
     /**
+     * Writes a backup that shares unchanged files with an earlier one instead of copying them.
+     * Either backup can be deleted without affecting the other.
+     *
+     * @param base directory of an earlier backup of this store
+     */
+    default BackupSummary backup(
+            Path folder, Path base, BackupOrigin origin, BackupProgress progress) {
+        return backup(folder, origin, progress);
+    }
+
+    /** Starts a pass over the checksums of the data that is stored now. */
+    default StoreScrub scrub() {
+        return () -> StoreScrub.DONE;
+    }
+
+    /**
      * Writes what is still in memory and closes. What was durable is there when the store is opened
      * again.
      */

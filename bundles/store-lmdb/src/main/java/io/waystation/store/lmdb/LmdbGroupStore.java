@@ -13,8 +13,10 @@ import io.waystation.spi.store.MessageFinder;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.spi.store.StateChanges;
 import io.waystation.spi.store.StateTable;
+import io.waystation.spi.store.StoreScrub;
 import io.waystation.spi.store.StoreStatus;
 import io.waystation.store.lmdb.backup.Backup;
+import io.waystation.store.lmdb.backup.BackupBase;
 import io.waystation.store.lmdb.backup.BackupWriter;
 import io.waystation.store.lmdb.env.Folders;
 import io.waystation.store.lmdb.index.Holes;
@@ -314,9 +316,7 @@ final class LmdbGroupStore implements GroupStore {
     /** Closing waits for it. */
     @Override
     public synchronized void snapshot(Path target) {
-        if (isClosed) {
-            throw new WaystationException(Category.RETRY, "The store in " + folder + " is closed");
-        }
+        requireOpen();
         if (!flusher.flushAll()) {
             throw new WaystationException(
                     Category.RETRY, "The store cannot be written at the moment");
@@ -325,7 +325,35 @@ final class LmdbGroupStore implements GroupStore {
     }
 
     @Override
+    public StoreScrub scrub() {
+        StoreScrub pass = new ScrubPass(sources.segments(), stateEnvironment);
+        return () -> {
+            synchronized (this) {
+                requireOpen();
+                return pass.step();
+            }
+        };
+    }
+
+    private void requireOpen() {
+        if (isClosed) {
+            throw new WaystationException(Category.RETRY, "The store in " + folder + " is closed");
+        }
+    }
+
+    @Override
     public BackupSummary backup(Path target, BackupOrigin origin, BackupProgress progress) {
+        return backup(target, BackupBase.NONE, origin, progress);
+    }
+
+    @Override
+    public BackupSummary backup(
+            Path target, Path base, BackupOrigin origin, BackupProgress progress) {
+        return backup(target, BackupBase.read(base, origin), origin, progress);
+    }
+
+    private BackupSummary backup(
+            Path target, BackupBase base, BackupOrigin origin, BackupProgress progress) {
         BackupWriter.checkEmpty(target);
         if (!isBackedUp.compareAndSet(false, true)) {
             throw new WaystationException(Category.RETRY, "A backup of this group is under way");
@@ -334,7 +362,7 @@ final class LmdbGroupStore implements GroupStore {
         try {
             Snapshot.remove(copied);
             snapshot(copied);
-            return new BackupWriter(copied, target, progress).write(origin);
+            return new BackupWriter(copied, target, base, progress).write(origin);
         } finally {
             Snapshot.remove(copied);
             isBackedUp.set(false);

@@ -100,6 +100,27 @@ final class BackupTest {
     }
 
     @Test
+    void anIncrementalBackupSharesSealedSegmentsAndOutlivesItsBase() throws IOException {
+        Path base = folder.resolve("base");
+        Path next = folder.resolve("next");
+        try (GroupStore store = open(folder.resolve("group"))) {
+            write(store, 0, MESSAGES);
+        }
+        try (GroupStore store = open(folder.resolve("group"))) {
+            store.backup(base, ORIGIN, (bytes, total) -> {});
+            write(store, MESSAGES, MESSAGES + 10);
+            long[] copied = {0};
+            BackupSummary made =
+                    store.backup(next, base, ORIGIN, (bytes, total) -> copied[0] = bytes);
+            assertTrue(copied[0] < made.bytes() - (1 << 20), () -> copied[0] + " of " + made);
+        }
+        Path oldest = Folders.list(next.resolve("segments")).getFirst().resolve("data.mdb");
+        assertTrue(Files.isSameFile(oldest, base.resolve(next.relativize(oldest))));
+        Folders.delete(base);
+        assertEquals(MESSAGES + 10, Backup.in(next).getFirst().verify());
+    }
+
+    @Test
     void aRestoreThatWasCutShortDoesNotBeginEmpty() throws IOException {
         make(folder.resolve("backup"));
         Path store = folder.resolve("group");

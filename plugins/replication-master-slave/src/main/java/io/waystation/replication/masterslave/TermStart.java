@@ -2,7 +2,6 @@ package io.waystation.replication.masterslave;
 
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchBuilder;
-import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.mastership.GroupDecision;
@@ -14,7 +13,6 @@ import java.util.List;
 /** What a master writes before anything else. */
 final class TermStart {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-    private static final byte ENTRY_VERSION = 1;
 
     private TermStart() {}
 
@@ -40,7 +38,10 @@ final class TermStart {
                         ? List.of(
                                 first,
                                 new LogFrame(
-                                        index + 1, term, FrameKind.RECORD, hole(start, timeMs)))
+                                        index + 1,
+                                        term,
+                                        FrameKind.RECORD,
+                                        BatchBuilder.gap(start, timeMs).bytes()))
                         : List.of(first);
         log.append(frames);
         return frames;
@@ -62,13 +63,5 @@ final class TermStart {
             context.ports().quarantine().keep(term, log.behind(applied));
             log.cut(applied);
         }
-    }
-
-    private static ByteBuffer hole(long position, long timeMs) {
-        BatchBuilder record = new BatchBuilder(1 << 7);
-        record.begin(position, timeMs);
-        var unused = record.beginEntry(EntryKind.HOLE, ENTRY_VERSION, 0);
-        record.endEntry();
-        return record.finish().bytes();
     }
 }

@@ -123,11 +123,21 @@ public final class Backup {
      *     written, or what was read is not what the manifest says
      */
     public void restoreTo(Path store, boolean replaces) {
+        install(store, replaces, this::copyTo);
+    }
+
+    /** Writes a store's files into a directory. */
+    @FunctionalInterface
+    interface Content {
+        void writeTo(Path directory) throws IOException;
+    }
+
+    static void install(Path store, boolean replaces, Content content) {
         Path aside = store.resolveSibling(store.getFileName() + ".restoring");
         Path old = replaced(store);
         try {
             Folders.delete(aside);
-            copyTo(aside);
+            content.writeTo(aside);
             if (replaces || Folders.list(store).isEmpty()) {
                 Folders.delete(old);
                 if (Files.exists(store)) {
@@ -165,7 +175,7 @@ public final class Backup {
         return store.resolveSibling(store.getFileName() + ".replaced");
     }
 
-    private void copyTo(Path aside) throws IOException {
+    void copyTo(Path aside) throws IOException {
         for (BackupFile file : manifest.files()) {
             Path target = path(file, aside);
             Folders.make(Folders.parent(target));

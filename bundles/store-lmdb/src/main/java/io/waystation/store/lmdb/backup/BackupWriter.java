@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
 public final class BackupWriter {
     private final Path snapshot;
     private final Path folder;
+    private final BackupBase base;
     private final BackupProgress progress;
     private long bytesDone;
     private long bytesTotal;
@@ -29,7 +32,8 @@ public final class BackupWriter {
      * @param snapshot nobody changes it
      * @param folder of the backup
      */
-    public BackupWriter(Path snapshot, Path folder, BackupProgress progress) {
+    public BackupWriter(Path snapshot, Path folder, BackupBase base, BackupProgress progress) {
+        this.base = base;
         this.snapshot = snapshot;
         this.folder = folder;
         this.progress = progress;
@@ -76,8 +80,12 @@ public final class BackupWriter {
 
     private List<BackupFile> copyAll() throws IOException {
         List<Path> sources = files(snapshot);
+        Map<Path, String> linked = new HashMap<>();
         for (Path source : sources) {
-            bytesTotal += Files.size(source);
+            Path target = folder.resolve(name(source));
+            Folders.make(Folders.parent(target));
+            base.link(name(source), source, target).ifPresent(sha256 -> linked.put(source, sha256));
+            bytesTotal += linked.containsKey(source) ? 0 : Files.size(source);
         }
         long room = Files.getFileStore(folder).getUsableSpace();
         if (bytesTotal > room) {
@@ -87,17 +95,20 @@ public final class BackupWriter {
         progress.copied(0, bytesTotal);
         List<BackupFile> files = new ArrayList<>();
         for (Path source : sources) {
-            Path target = folder.resolve(snapshot.relativize(source));
-            Folders.make(Folders.parent(target));
-            String sha256 = HashedCopy.copy(source, target, this::copied);
-            files.add(
-                    new BackupFile(
-                            folder.relativize(target).toString().replace('\\', '/'),
-                            Files.size(target),
-                            sha256));
+            Path target = folder.resolve(name(source));
+            String sha256 = linked.get(source);
+            if (sha256 == null) {
+                sha256 = HashedCopy.copy(source, target, this::copied);
+                Files.setLastModifiedTime(target, Files.getLastModifiedTime(source));
+            }
+            files.add(new BackupFile(name(source), Files.size(target), sha256));
             Folders.force(Folders.parent(target));
         }
         return files;
+    }
+
+    private String name(Path source) {
+        return snapshot.relativize(source).toString();
     }
 
     private void copied(int bytes) {

@@ -2,8 +2,10 @@ package io.waystation.store.lmdb.backup;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.log.LogFrame;
 import io.waystation.store.lmdb.env.Folders;
 import io.waystation.store.lmdb.segment.SegmentCheck;
+import io.waystation.store.lmdb.segment.StoredEnd;
 import io.waystation.store.lmdb.state.StateEnvironment;
 import io.waystation.store.lmdb.state.StateMeta;
 
@@ -12,6 +14,9 @@ import org.lmdbjava.LmdbException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /** A snapshot of a store, read without being opened for use: no byte of it changes. */
 final class StoredCopy {
@@ -23,8 +28,40 @@ final class StoredCopy {
 
     /** Everything before it is in the copy. */
     long endPosition() {
+        return end().position();
+    }
+
+    StoredEnd end() {
         List<SegmentCheck> segments = segments();
-        return segments.isEmpty() ? state().end().position() : segments.getLast().endPosition();
+        return segments.isEmpty() ? state().end() : segments.getLast().end();
+    }
+
+    /** Returns the store time of the last record, if the copy holds a record. */
+    OptionalLong lastTimeMs() {
+        return segments().stream()
+                .mapToLong(SegmentCheck::lastTimeMs)
+                .filter(time -> time > 0)
+                .max();
+    }
+
+    /** Visits the frames from an index on, until the visitor returns false. */
+    void visit(long fromIndex, Predicate<LogFrame> visitor) {
+        for (SegmentCheck segment : segments()) {
+            if (!segment.visit(fromIndex, visitor)) {
+                return;
+            }
+        }
+    }
+
+    Optional<LogFrame> frame(long index) {
+        List<LogFrame> first = new ArrayList<>();
+        visit(
+                index,
+                frame -> {
+                    first.add(frame);
+                    return false;
+                });
+        return first.stream().filter(frame -> frame.index() == index).findFirst();
     }
 
     /**

@@ -30,7 +30,9 @@ import java.util.Locale;
  */
 public final class Segment {
     private static final Logger log = LoggerFactory.getLogger(Segment.class);
-    private static final String SEALED_FILE = "sealed";
+
+    /** The file that marks a segment as immutable. */
+    public static final String SEALED_FILE = "sealed";
 
     /** A few milliseconds of a device that is told that they are free. */
     private static final long PIECE_BYTES = 16 << 20;

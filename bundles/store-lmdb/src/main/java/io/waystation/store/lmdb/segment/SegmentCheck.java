@@ -9,6 +9,7 @@ import io.waystation.spi.log.LogFrame;
 import io.waystation.store.lmdb.env.Folders;
 
 import java.nio.file.Path;
+import java.util.function.Predicate;
 
 /** A segment that nobody writes, to be checked: no byte of it changes. For one thread. */
 public final class SegmentCheck {
@@ -62,23 +63,48 @@ public final class SegmentCheck {
      * @throws WaystationException when a frame is missing or not what was written
      */
     public long countMessages(long fromPosition) {
+        long[] messages = {0};
+        visit(
+                0,
+                frame -> {
+                    if (frame.kind() == FrameKind.RECORD) {
+                        messages[0] += count(BatchRecord.of(frame.payload()), fromPosition);
+                    }
+                    return true;
+                });
+        return messages[0];
+    }
+
+    /** Visits the frames from an index on, and returns false as soon as the visitor does. */
+    public boolean visit(long fromIndex, Predicate<LogFrame> visitor) {
         Segment segment = open(folder);
-        long messages = 0;
         try (SegmentView view = segment.read()) {
-            for (long index = meta.firstIndex(); index <= meta.lastIndex(); index++) {
+            for (long index = Math.max(fromIndex, meta.firstIndex());
+                    index <= meta.lastIndex();
+                    index++) {
                 LogFrame frame = view == null ? null : view.frame(index);
                 if (frame == null) {
                     throw new WaystationException(
                             Category.ERROR, "Segment " + folder + " lacks frame " + index);
                 }
-                if (frame.kind() == FrameKind.RECORD) {
-                    messages += count(BatchRecord.of(frame.payload()), fromPosition);
+                if (!visitor.test(frame)) {
+                    return false;
                 }
             }
+            return true;
         } finally {
             segment.close();
         }
-        return messages;
+    }
+
+    /** Returns the last frame's coordinates. */
+    public StoredEnd end() {
+        return new StoredEnd(meta.lastIndex(), meta.endPosition(), meta.lastTerm());
+    }
+
+    /** Returns the store time of the last record; not positive if there is none. */
+    public long lastTimeMs() {
+        return meta.lastTimeMs();
     }
 
     private static long count(BatchRecord record, long fromPosition) {

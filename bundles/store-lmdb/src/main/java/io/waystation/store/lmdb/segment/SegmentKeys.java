@@ -23,6 +23,9 @@ final class SegmentKeys {
     private static final byte TIME = 6;
     private static final byte CHUNK = 9;
 
+    /** The values of all lower tags start with a checksum. */
+    static final int FIRST_UNCHECKED_TAG = TIME;
+
     private SegmentKeys() {}
 
     static ByteBuffer meta(ByteBuffer key) {

@@ -7,6 +7,7 @@ import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.store.lmdb.env.ReadView;
+import io.waystation.store.lmdb.env.ValueScrub;
 import io.waystation.store.lmdb.segment.SegmentMeta.KeyRun;
 
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ public final class SegmentView implements AutoCloseable {
 
     public Segment segment() {
         return segment;
+    }
+
+    long verify(ValueScrub values) {
+        return values.step(view);
     }
 
     @Nullable SegmentMeta meta() {

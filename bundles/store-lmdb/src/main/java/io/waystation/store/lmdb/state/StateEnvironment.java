@@ -3,10 +3,12 @@ package io.waystation.store.lmdb.state;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.Environment;
 import io.waystation.store.lmdb.env.Folders;
 import io.waystation.store.lmdb.env.ReadView;
+import io.waystation.store.lmdb.env.ValueScrub;
 import io.waystation.store.lmdb.env.View;
 import io.waystation.store.lmdb.env.WriteTxn;
 import io.waystation.store.lmdb.index.QueueRun;
@@ -270,5 +272,15 @@ public final class StateEnvironment {
 
     public void close() {
         environment.retire();
+    }
+
+    /** Starts a pass over the checksums of all values. */
+    public StoreScrub scrub() {
+        ValueScrub values = new ValueScrub(folder, Integer.MAX_VALUE);
+        return () -> {
+            try (ReadView view = read()) {
+                return values.step(view);
+            }
+        };
     }
 }

@@ -1,0 +1,78 @@
+package io.waystation.store.lmdb.backup;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.store.BackupOrigin;
+import io.waystation.store.lmdb.segment.Segment;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * An earlier backup whose sealed segments an incremental backup shares through hard links.
+ * Immutable.
+ */
+public final class BackupBase {
+    /** The base of a full backup. */
+    public static final BackupBase NONE = new BackupBase(Path.of(""), Map.of());
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupBase.class);
+
+    private final Path directory;
+    private final Map<String, BackupFile> files;
+
+    private BackupBase(Path directory, Map<String, BackupFile> files) {
+        this.directory = directory;
+        this.files = files;
+    }
+
+    /** Reads the manifest; fails with {@code ERROR} unless it describes the same replica. */
+    public static BackupBase read(Path directory, BackupOrigin next) {
+        Manifest manifest = ManifestFile.read(directory);
+        BackupOrigin origin = manifest.origin();
+        Check.input(
+                origin.group().equals(next.group()) && origin.node().equals(next.node()),
+                "%s is a backup of group %s on node %s. An incremental backup needs a base from the"
+                        + " same replica",
+                directory,
+                origin.group(),
+                origin.node());
+        return new BackupBase(
+                directory,
+                manifest.files().stream()
+                        .collect(Collectors.toMap(BackupFile::path, file -> file)));
+    }
+
+    /**
+     * Links the base's copy of a file to the target if the file is unchanged, and returns its
+     * checksum. A sealed segment never changes, and a rebuilt one has a new modification time.
+     */
+    Optional<String> link(String path, Path source, Path target) {
+        BackupFile known = files.get(path);
+        if (known == null
+                || !files.containsKey(
+                        Path.of(path).resolveSibling(Segment.SEALED_FILE).toString())) {
+            return Optional.empty();
+        }
+        Path earlier = directory.resolve(path);
+        try {
+            if (Files.size(source) != known.bytes()
+                    || Files.size(earlier) != known.bytes()
+                    || Files.getLastModifiedTime(source).toMillis()
+                            != Files.getLastModifiedTime(earlier).toMillis()) {
+                return Optional.empty();
+            }
+            Files.createLink(target, earlier);
+            return Optional.of(known.sha256());
+        } catch (IOException e) {
+            LOG.warn("Cannot link {}, so the file is copied: {}", earlier, e.toString());
+            return Optional.empty();
+        }
+    }
+}

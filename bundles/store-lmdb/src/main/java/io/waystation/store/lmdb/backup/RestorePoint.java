@@ -1,0 +1,192 @@
+package io.waystation.store.lmdb.backup;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.Term;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.store.RestoreLog;
+import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.segment.StoredEnd;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The state to which a group is restored: a snapshot, frames to replay on it, and a final frame in
+ * a term above all earlier ones. The result depends only on the backups and the arguments, so
+ * replicas that are restored separately are identical. Immutable.
+ */
+public final class RestorePoint {
+    private final Backup backup;
+    private final @Nullable Backup snapshot;
+    private final End end;
+
+    private record End(long index, long position, Term term, long timeMs) {
+        static final End EMPTY = new End(0, 0, Term.NONE, 0);
+
+        static End of(Backup backup) {
+            StoredCopy copy = new StoredCopy(backup.folder());
+            StoredEnd end = copy.end();
+            return new End(
+                    end.index(),
+                    end.position(),
+                    new Term(end.term()),
+                    copy.lastTimeMs().orElse(backup.origin().timeMs()));
+        }
+
+        End after(LogFrame frame) {
+            if (frame.kind() != FrameKind.RECORD) {
+                return new End(frame.index(), position, frame.term(), timeMs);
+            }
+            BatchRecord record = BatchRecord.of(frame.payload());
+            return new End(frame.index(), record.endPosition(), frame.term(), record.storeTimeMs());
+        }
+    }
+
+    private RestorePoint(Backup backup, @Nullable Backup snapshot, End end) {
+        this.backup = backup;
+        this.snapshot = snapshot;
+        this.end = end;
+    }
+
+    /** Returns the end of a backup. */
+    public static RestorePoint endOf(Backup backup) {
+        return new RestorePoint(backup, backup, End.of(backup));
+    }
+
+    /**
+     * Returns the state after the last record that was stored at or before a time.
+     *
+     * @param backup taken after that time
+     * @param base taken before that time; may be null if retention has deleted nothing yet
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if the backups do not cover the
+     *     time
+     */
+    public static RestorePoint at(Instant time, Backup backup, @Nullable Backup base) {
+        End last = End.of(backup);
+        Instant covered = Instant.ofEpochMilli(Math.max(last.timeMs, backup.origin().timeMs()));
+        Check.input(
+                !time.isAfter(covered),
+                "The backup in %s ends at %s, before %s",
+                backup.folder(),
+                covered,
+                time);
+        if (!isAfter(last, time)) {
+            return new RestorePoint(backup, backup, last);
+        }
+        End[] reached = {start(time, backup, base)};
+        new StoredCopy(backup.folder())
+                .visit(
+                        reached[0].index + 1,
+                        frame -> {
+                            End next = reached[0].after(frame);
+                            if (isAfter(next, time)) {
+                                return false;
+                            }
+                            reached[0] = next;
+                            return true;
+                        });
+        Check.input(
+                reached[0].position > 0,
+                "Group %s had no data at %s",
+                backup.origin().group(),
+                time);
+        return new RestorePoint(backup, base, reached[0]);
+    }
+
+    private static boolean isAfter(End end, Instant time) {
+        return Instant.ofEpochMilli(end.timeMs).isAfter(time);
+    }
+
+    private static End start(Instant time, Backup backup, @Nullable Backup base) {
+        StoredCopy log = new StoredCopy(backup.folder());
+        if (base == null) {
+            Check.input(
+                    log.frame(1).isPresent(),
+                    "Retention has deleted the start of the log in %s. Name a backup from before %s"
+                            + " with --base",
+                    backup.folder(),
+                    time);
+            return End.EMPTY;
+        }
+        End start = End.of(base);
+        Check.input(
+                !isAfter(start, time),
+                "The base %s has data from after %s. Use an earlier one",
+                base.folder(),
+                time);
+        Optional<LogFrame> common = log.frame(start.index);
+        Check.input(
+                common.isPresent()
+                        && common.equals(new StoredCopy(base.folder()).frame(start.index)),
+                "The backup in %s does not continue %s: retention has deleted the log between them,"
+                        + " or they have different histories",
+                backup.folder(),
+                base.folder());
+        return start;
+    }
+
+    /** Returns the backup that holds the end of the restored log. */
+    public Backup backup() {
+        return backup;
+    }
+
+    /** Returns the position before which everything is restored. */
+    public long position() {
+        return end.position;
+    }
+
+    /**
+     * Writes the store, as {@link Backup#restoreTo} does. The broker completes it when it opens it.
+     *
+     * @param offsetGap how far beyond the backup new positions and offsets start; 0 reuses them
+     */
+    public void restoreTo(Path store, boolean replaces, long offsetGap) {
+        Backup.install(
+                store,
+                replaces,
+                directory -> {
+                    Folders.make(directory);
+                    if (snapshot != null) {
+                        snapshot.copyTo(directory);
+                    }
+                    RestoreLog.write(
+                            directory,
+                            out -> {
+                                replay(out);
+                                out.accept(finalFrame(offsetGap));
+                            });
+                });
+    }
+
+    private void replay(Consumer<LogFrame> out) {
+        long first = snapshot == null ? 1 : End.of(snapshot).index + 1;
+        if (first <= end.index) {
+            new StoredCopy(backup.folder())
+                    .visit(
+                            first,
+                            frame -> {
+                                out.accept(frame);
+                                return frame.index() < end.index;
+                            });
+        }
+    }
+
+    private LogFrame finalFrame(long offsetGap) {
+        Term term = Term.of(end.term.promotion() + 1, end.term.generation(), 0);
+        return offsetGap == 0
+                ? new LogFrame(end.index + 1, term, FrameKind.NO_OP, ByteBuffer.allocate(0))
+                : new LogFrame(
+                        end.index + 1,
+                        term,
+                        FrameKind.RECORD,
+                        BatchBuilder.gap(backup.position() + offsetGap, end.timeMs).bytes());
+    }
+}

@@ -1,0 +1,52 @@
+package io.waystation.store.lmdb.env;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.store.StoreScrub;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/**
+ * Verifies the {@link CheckedValue}s of an environment in steps, each in its own transaction. Not
+ * thread-safe.
+ */
+public final class ValueScrub {
+    /** The amount after which a step ends. */
+    public static final int STEP_BYTES = 1 << 20;
+
+    private final Path directory;
+    private final int endTag;
+    private byte[] nextKey = {0};
+    private boolean isDone;
+
+    /** Creates a pass over the keys whose first byte is below {@code endTag}. */
+    public ValueScrub(Path directory, int endTag) {
+        this.directory = directory;
+        this.endTag = endTag;
+    }
+
+    /** See {@link StoreScrub#step}. */
+    public long step(View view) {
+        if (isDone) {
+            return StoreScrub.DONE;
+        }
+        long bytes = 0;
+        ByteBuffer from = view.newKey().put(nextKey).flip();
+        for (boolean found = view.ceiling(from, 0);
+                found && view.key().get(0) < endTag;
+                found = view.next(from, 0)) {
+            if (bytes >= STEP_BYTES) {
+                nextKey = new byte[view.key().remaining()];
+                view.key().get(0, nextKey);
+                return bytes;
+            }
+            Check.input(
+                    CheckedValue.isIntact(view.key(), view.value().slice()),
+                    "%s is damaged: a value has the wrong checksum",
+                    directory);
+            bytes += view.key().remaining() + view.value().remaining();
+        }
+        isDone = true;
+        return bytes;
+    }
+}
