@@ -163,6 +163,11 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     }
 
     @Override
+    public void setIsolated(boolean isIsolated) {
+        table.setIsolated(isIsolated);
+    }
+
+    @Override
     public Collection<BrokerRoute> replicas(GroupName group) {
         return table.replicas(group);
     }

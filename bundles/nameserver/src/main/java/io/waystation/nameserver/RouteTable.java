@@ -39,6 +39,7 @@ final class RouteTable implements RouteRegistry {
             new ConcurrentSkipListMap<>();
     private volatile NavigableMap<GroupName, GroupRoute> groups = groupMap();
     private final RouteWatchers watchers = new RouteWatchers();
+    private volatile boolean isIsolated;
     private volatile Set<String> localFirst = Set.of();
 
     /** Null: to be put together anew. */
@@ -246,5 +247,14 @@ final class RouteTable implements RouteRegistry {
 
     private static <V> NavigableMap<GroupName, V> groupMap() {
         return new TreeMap<>(Comparator.comparing(GroupName::value));
+    }
+
+    @Override
+    public void setIsolated(boolean isolated) {
+        isIsolated = isolated;
+    }
+
+    boolean isIsolated() {
+        return isIsolated;
     }
 }

@@ -20,12 +20,14 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The link on one node; runs from construction until it is closed. Thread-safe. */
 public final class DrLink implements DisasterRecovery, AutoCloseable {
     private static final long SCAN_INTERVAL_MS = 200;
+    private static final long SETTINGS_INTERVAL_MS = 2_000;
 
     private final LinkOptions options;
     private final SiteGroups groups;
     private final Topology topology;
     private final Bandwidth bandwidth;
     private final LinkServer server;
+    private final IsolationWatch isolation;
     private final Workers pollers = new Workers();
     private final Workers scanner = new Workers();
     private final Map<GroupName, GroupLink> links = new ConcurrentHashMap<>();
@@ -35,10 +37,11 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
      *
      * @throws WaystationException ({@code ERROR}) if the port cannot be opened
      */
-    public DrLink(LinkOptions options, LinkKeys keys, SiteGroups groups) {
+    public DrLink(LinkOptions options, LinkKeys keys, LinkHost host) {
         this.options = options;
-        this.groups = groups;
+        this.groups = host.groups();
         topology = new Topology(options, keys);
+        isolation = new IsolationWatch(options, topology, host);
         bandwidth = new Bandwidth(options.limits().bytesPerSecond());
         SiteVoter voter =
                 new SiteVoter(
@@ -47,11 +50,18 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
                         options.limits().leaseNs());
         server =
                 new LinkServer(
-                        options.bind(), keys, new LinkRequests(options, voter, links)::handle);
+                        options.bind(),
+                        keys,
+                        new LinkRequests(options, host, voter, links)::handle);
         if (!options.site().equals(LinkOptions.WITNESS)) {
             scan();
             scanner.repeat("dr-groups", SCAN_INTERVAL_MS, this::scan);
             topology.start(pollers);
+            scanner.repeat("dr-isolation", SCAN_INTERVAL_MS, isolation::step);
+            pollers.repeat(
+                    "dr-settings",
+                    SETTINGS_INTERVAL_MS,
+                    new SettingsFollower(host, topology, links)::step);
         }
     }
 
@@ -79,6 +89,16 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
         Check.input(
                 !options.sites().isEmpty(), "This node is the witness; ask a node of either site");
         topology.refresh();
+        return lastStatus();
+    }
+
+    @Override
+    public List<DisasterRecovery.SiteNode> nodes() {
+        return topology.nodes();
+    }
+
+    @Override
+    public List<DisasterRecovery.LinkState> lastStatus() {
         return topology.groups().stream().map(new LinkStates(options, topology)::of).toList();
     }
 
@@ -126,6 +146,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     @Override
     public void close() {
         scanner.close();
+        isolation.set(false);
         pollers.stop();
         links.values().forEach(link -> link.context().workers().stop());
         server.close();

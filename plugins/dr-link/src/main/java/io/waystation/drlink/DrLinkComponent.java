@@ -2,7 +2,9 @@ package io.waystation.drlink;
 
 import io.waystation.drlink.net.LinkKeys;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteGroups;
 
@@ -20,7 +22,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -44,9 +48,17 @@ public final class DrLinkComponent {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable SiteGroups groups;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable RouteRegistry routes;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable SharedSettings shared;
+
     /** The node's settings, validated by the launcher; DS turns {@code _} into {@code .}. */
     public @interface Settings {
         String node_id();
+
+        String node_zone();
 
         String bind_address();
 
@@ -83,7 +95,15 @@ public final class DrLinkComponent {
                 LinkKeys.load(
                         data.resolveSibling(settings.dr_tls_keystore()),
                         data.resolveSibling(settings.dr_tls_passwordFile()));
-        link = new DrLink(options(settings), keys, this::replicas);
+        link =
+                new DrLink(
+                        options(settings),
+                        keys,
+                        new LinkHost(
+                                settings.node_zone(),
+                                this::replicas,
+                                () -> Optional.ofNullable(routes),
+                                () -> Optional.ofNullable(shared)));
         registration = context.registerService(DisasterRecovery.class, link, null);
     }
 
@@ -107,7 +127,8 @@ public final class DrLinkComponent {
                 Path.of(settings.data_folder(), "dr-votes"),
                 new LinkOptions.Limits(
                         settings.dr_lag_bytesMax(),
-                        settings.dr_lag_action().equals("refuse"),
+                        LinkOptions.LagAction.valueOf(
+                                settings.dr_lag_action().toUpperCase(Locale.ROOT)),
                         settings.dr_bandwidth_bytesPerSecond(),
                         LEASE_NS));
     }

@@ -65,12 +65,14 @@ final class GroupLink implements AutoCloseable {
     GroupReport report() {
         SiteGroup group = context.group();
         String problem = Objects.requireNonNull(controlProblem.get());
+        SiteStatus status = group.status().orElse(null);
         return new GroupReport(
                 group.name(),
                 group.members(),
-                group.status().orElse(null),
+                status,
                 group.seed().progress(),
                 primary.lagMs(),
+                status == null ? 0 : primary.leaseLeftNs(status.epoch()),
                 problem.isEmpty() ? Objects.requireNonNull(transferProblem.get()) : problem);
     }
 

@@ -34,12 +34,29 @@ public record LinkOptions(
      * The limits of the link.
      *
      * @param lagBytesMax the recovery-point limit of each group
-     * @param refusesWrites whether a primary refuses writes beyond that limit
+     * @param lagAction what a primary does at that limit
      * @param bytesPerSecond that this node receives from the other site; 0 for no limit
      * @param leaseNs duration of a site lease; must be the same on all nodes
      */
-    public record Limits(
-            long lagBytesMax, boolean refusesWrites, long bytesPerSecond, long leaseNs) {}
+    public record Limits(long lagBytesMax, LagAction lagAction, long bytesPerSecond, long leaseNs) {
+        boolean refusesWrites() {
+            return lagAction != LagAction.ALARM;
+        }
+
+        long throttledBytes() {
+            return lagAction == LagAction.THROTTLE ? lagBytesMax / 2 : 0;
+        }
+    }
+
+    /** How a primary enforces the recovery-point limit. */
+    public enum LagAction {
+        /** Only raises an alarm. */
+        ALARM,
+        /** Delays writes increasingly from half of the limit on, and refuses them at the limit. */
+        THROTTLE,
+        /** Refuses writes at the limit. */
+        REFUSE
+    }
 
     public LinkOptions {
         Check.input(

@@ -13,11 +13,14 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
+import io.waystation.spi.site.SharedSettings;
 
+import java.util.List;
 import java.util.Map;
 
 /** Serves the requests of {@link RemoteNode}. Thread-safe; blocks. */
-record LinkRequests(LinkOptions options, SiteVoter voter, Map<GroupName, GroupLink> links) {
+record LinkRequests(
+        LinkOptions options, LinkHost host, SiteVoter voter, Map<GroupName, GroupLink> links) {
     private static final long FETCH_WAIT_MS = 500;
 
     void handle(PacketReader in, PacketWriter out) {
@@ -36,6 +39,10 @@ record LinkRequests(LinkOptions options, SiteVoter voter, Map<GroupName, GroupLi
                     LinkCodec.putTransition(out, new Switchover(link(in).context()).run());
             case FAILOVER -> LinkCodec.putTransition(out, link(in).failover().run());
             case RESEED -> link(in).fetcher().reseed();
+            case SETTINGS ->
+                    out.list(
+                            host.settings().get().map(SharedSettings::export).orElse(List.of()),
+                            LinkCodec::putSection);
         }
     }
 
@@ -43,6 +50,7 @@ record LinkRequests(LinkOptions options, SiteVoter voter, Map<GroupName, GroupLi
         return new NodeReport(
                 options.site(),
                 options.node(),
+                host.zone(),
                 options.witness() != null,
                 links.values().stream().map(GroupLink::report).toList());
     }

@@ -6,12 +6,11 @@ import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
 import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 
 import org.jspecify.annotations.Nullable;
-
-import java.util.concurrent.TimeUnit;
 
 /**
  * On a primary: holds retention, renews the lease, and applies the recovery-point limit. For one
@@ -19,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class PrimaryWatch {
     private static final int RENEWALS_PER_LEASE = 20;
-    private static final long ALARM_DELAY_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final int LEASES_BEFORE_ALARM = 3;
 
     /** Alarms are raised again while their cause lasts; consoles poll every ten seconds. */
     private static final long ALARM_MS = 15_000;
@@ -30,6 +29,7 @@ final class PrimaryWatch {
     private long nextStepNs = System.nanoTime();
     private long healthyNs = System.nanoTime();
     private volatile long lagMs = -1;
+    private volatile SiteAuthority.Permit granted = new SiteAuthority.Permit(-1, 0, 0);
 
     PrimaryWatch(LinkContext context) {
         this.context = context;
@@ -47,6 +47,14 @@ final class PrimaryWatch {
         return lagMs;
     }
 
+    /** Returns the remaining time of this replica's site lease, or 0. Thread-safe. */
+    long leaseLeftNs(SiteEpoch epoch) {
+        SiteAuthority.Permit held = granted;
+        return lease != null && held.epoch() == epoch.number()
+                ? Math.max(0, held.untilNs() - System.nanoTime())
+                : 0;
+    }
+
     void step(SiteStatus own) {
         long nowNs = System.nanoTime();
         LogPoint mirrored =
@@ -59,6 +67,7 @@ final class PrimaryWatch {
         }
         if (!own.isMaster()
                 || (own.role() != SiteRole.PRIMARY && own.role() != SiteRole.UNLINKED)) {
+            shareLease(own);
             lagMs = -1;
             healthyNs = nowNs;
             return;
@@ -85,10 +94,39 @@ final class PrimaryWatch {
         }
         long bytesLimit = base + limits.lagBytesMax();
         if (lease != null) {
-            lease.renew(own.epoch(), bytesLimit, authority::permit);
+            lease.renew(own.epoch(), bytesLimit, held -> grant(authority, held));
         } else if (limits.refusesWrites()) {
-            authority.permit(new SiteAuthority.Permit(own.epoch().number(), 0, bytesLimit));
+            grant(authority, new SiteAuthority.Permit(own.epoch().number(), 0, bytesLimit));
         }
+    }
+
+    private void grant(SiteAuthority authority, SiteAuthority.Permit permit) {
+        granted = permit;
+        authority.permit(
+                new SiteAuthority.Permit(
+                        permit.epoch(),
+                        permit.untilNs(),
+                        permit.bytesLimit(),
+                        limits.throttledBytes()));
+    }
+
+    /**
+     * A slave requests no lease of its own: that would prevent the failover of a site without a
+     * master.
+     */
+    private void shareLease(SiteStatus own) {
+        context.topology().replicas(context.options().site(), context.name()).stream()
+                .filter(
+                        replica ->
+                                replica.group().leaseLeftNs() > 0
+                                        && replica.status().epoch().equals(own.epoch()))
+                .mapToLong(replica -> replica.requestedNs() + replica.group().leaseLeftNs())
+                .max()
+                .ifPresent(
+                        untilNs ->
+                                context.group()
+                                        .authority()
+                                        .permitReads(own.epoch().number(), untilNs));
     }
 
     private long measureLag(LogPoint own, LogPoint mirrored) {
@@ -114,7 +152,7 @@ final class PrimaryWatch {
                 new LinkStates(context.options(), context.topology()).of(context.name());
         if (link.state().equals(LinkStates.MIRRORING) && link.detail().isEmpty()) {
             healthyNs = nowNs;
-        } else if (nowNs - healthyNs > ALARM_DELAY_NS) {
+        } else if (nowNs - healthyNs > LEASES_BEFORE_ALARM * limits.leaseNs()) {
             raise("DR_LINK", 0, "The DR link is " + link.state() + ". " + link.detail());
         }
     }

@@ -13,8 +13,14 @@ import java.util.Objects;
  * The latest report on one replica.
  *
  * @param isReachable whether the node responded to the latest poll
+ * @param requestedNs when the report was requested, on the monotonic clock
  */
-record Sighting(RemoteNode remote, NodeReport node, GroupReport group, boolean isReachable) {
+record Sighting(
+        RemoteNode remote,
+        NodeReport node,
+        GroupReport group,
+        boolean isReachable,
+        long requestedNs) {
     boolean isOpen() {
         return group.status() != null;
     }

@@ -11,6 +11,7 @@ import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.site.DisasterRecovery;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,6 +77,25 @@ final class Topology implements AutoCloseable {
                 .flatMap(Peer::sightings)
                 .map(sighting -> sighting.group().name())
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    Optional<GroupName> firstLinkedGroup() {
+        return peers.stream()
+                .flatMap(Peer::sightings)
+                .filter(replica -> replica.isOpen() && replica.status().epoch().isLinked())
+                .map(replica -> replica.group().name())
+                .min(Comparator.naturalOrder());
+    }
+
+    List<DisasterRecovery.SiteNode> nodes() {
+        return peers.stream().map(Peer::describe).toList();
+    }
+
+    /** Returns for how long no node of a site has responded. */
+    long silenceNs(String site) {
+        return at(site).mapToLong(peer -> System.nanoTime() - peer.reportedNs)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Returns the reachable replicas of a group at a site. */
@@ -148,6 +168,7 @@ final class Topology implements AutoCloseable {
         private String failure;
         private volatile boolean hasTimedOut;
         private long polledNs = System.nanoTime();
+        private volatile long reportedNs = polledNs;
 
         Peer(String site, LinkClient client) {
             this.site = site;
@@ -186,7 +207,29 @@ final class Topology implements AutoCloseable {
             }
             polledNs = startNs;
             failure = newFailure;
-            report = received == null ? report : received;
+            if (received != null) {
+                report = received;
+                reportedNs = startNs;
+            }
+        }
+
+        synchronized DisasterRecovery.SiteNode describe() {
+            NodeReport latest = report;
+            return new DisasterRecovery.SiteNode(
+                    site,
+                    remote.client().toString(),
+                    latest == null ? "" : latest.node().value(),
+                    latest == null ? "" : latest.zone(),
+                    failure.isEmpty(),
+                    sightings()
+                            .filter(
+                                    replica ->
+                                            replica.isReachable()
+                                                    && replica.isOpen()
+                                                    && replica.status().isMaster())
+                            .map(replica -> replica.group().name().value())
+                            .sorted()
+                            .toList());
         }
 
         synchronized String failure() {
@@ -196,10 +239,18 @@ final class Topology implements AutoCloseable {
         synchronized Stream<Sighting> sightings() {
             NodeReport latest = report;
             boolean isReachable = failure.isEmpty();
+            long requestedNs = reportedNs;
             return latest == null
                     ? Stream.empty()
                     : latest.groups().stream()
-                            .map(group -> new Sighting(remote, latest, group, isReachable));
+                            .map(
+                                    group ->
+                                            new Sighting(
+                                                    remote,
+                                                    latest,
+                                                    group,
+                                                    isReachable,
+                                                    requestedNs));
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.waystation.broker.group;
 
 import io.waystation.broker.group.Refusal.Reason;
+import io.waystation.broker.group.site.ThrottledReplica;
 import io.waystation.spi.Check;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -61,6 +62,9 @@ final class BatchPipeline {
 
     /** Whether the open batch goes as soon as it may. */
     private boolean isUrgent;
+
+    /** Whether the open batch waits for the throttle of a DR link. */
+    private boolean isDelayed;
 
     /** Whether the log has taken what was proposed last. */
     private boolean isTaking = true;
@@ -194,9 +198,24 @@ final class BatchPipeline {
     }
 
     private void hurry() {
-        if (!isUrgent) {
+        if (isUrgent || isDelayed) {
+            return;
+        }
+        long delayNs = replica instanceof ThrottledReplica throttled ? throttled.delayNs() : 0;
+        if (delayNs > 0) {
+            long delayed = number;
+            isDelayed = true;
+            executor.schedule(delayNs, () -> endDelay(delayed));
+        } else {
             isUrgent = true;
             executor.execute(this::sealUnlessItMayGrow);
+        }
+    }
+
+    private void endDelay(long delayed) {
+        if (number == delayed) {
+            isUrgent = true;
+            sealUnlessItMayGrow();
         }
     }
 
@@ -212,6 +231,7 @@ final class BatchPipeline {
             builder.begin(endPosition, lastTimeMs);
             isOpen = true;
             isUrgent = false;
+            isDelayed = false;
             number++;
         }
     }

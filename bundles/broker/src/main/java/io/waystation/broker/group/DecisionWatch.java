@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * A way to the controller that remembers what was decided last, to show it, and what strategy is
@@ -24,6 +25,7 @@ import java.util.function.Consumer;
  */
 final class DecisionWatch implements Mastership {
     private final Mastership controller;
+    private final UnaryOperator<GroupDecision> forStrategy;
     private final Runnable whenOrdered;
     private volatile @Nullable GroupDecision latest;
     private volatile @Nullable Orders orders;
@@ -47,7 +49,9 @@ final class DecisionWatch implements Mastership {
     /**
      * @param whenOrdered called when there are other {@link #orders}
      */
-    DecisionWatch(Mastership controller, Runnable whenOrdered) {
+    DecisionWatch(
+            Mastership controller, UnaryOperator<GroupDecision> forStrategy, Runnable whenOrdered) {
+        this.forStrategy = forStrategy;
         this.controller = controller;
         this.whenOrdered = whenOrdered;
     }
@@ -102,7 +106,7 @@ final class DecisionWatch implements Mastership {
                 end,
                 decision -> {
                     latest = decision;
-                    decisions.accept(decision);
+                    decisions.accept(forStrategy.apply(decision));
                     order(decision.options(), decision.era());
                 });
     }

@@ -9,6 +9,7 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.mastership.Era;
+import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.NextEra;
 import io.waystation.spi.mastership.ReplicaEra;
@@ -28,6 +29,10 @@ final class LogEras {
     private final GroupState state;
     private final SiteFence site;
     private volatile ReplicaEra now;
+    private int masterPromotion;
+
+    /** The position of the last barrier that was found to be older than a restore. */
+    private long restoredBarrier = -1;
 
     LogEras(MessageLog log, GroupState state, SiteFence site) {
         this.site = site;
@@ -44,7 +49,35 @@ final class LogEras {
     boolean isOver() {
         StrategyEnd end = state.strategyEnd();
         // A barrier that the other site wrote ends nothing here.
-        return end != null && end.era().equals(now.since()) && site.hasWritten(end.position());
+        return end != null
+                && end.era().equals(now.since())
+                && site.hasWritten(end.position())
+                && !precedesRestore(end);
+    }
+
+    /** Notes the master's term, which a replica that is still catching up lacks in its log. */
+    void follow(Term term) {
+        masterPromotion = term.promotion();
+    }
+
+    /** Returns a decision as this site's strategy must see it. Thread-safe. */
+    GroupDecision localize(GroupDecision decision) {
+        return decision.withReach(site.localize(decision.reach()));
+    }
+
+    /**
+     * A restored group starts in the first era again, so the old cluster's barriers end nothing.
+     */
+    private boolean precedesRestore(StrategyEnd end) {
+        if (end.position() != restoredBarrier) {
+            int promotion = Math.max(masterPromotion, log.bounds().lastTerm().promotion());
+            long index = log.indexOf(end.position());
+            LogFrame barrier = index < 0 ? null : log.read(index);
+            if (promotion > (barrier == null ? 0 : barrier.term().promotion())) {
+                restoredBarrier = end.position();
+            }
+        }
+        return end.position() == restoredBarrier;
     }
 
     /** Writes the last entry of this era into the open batch. */

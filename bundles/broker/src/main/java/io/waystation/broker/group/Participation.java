@@ -182,7 +182,8 @@ final class Participation {
         StrategyMailbox mailbox =
                 new StrategyMailbox(executor, new FromStrategy(), alarms.ofStrategy());
         DecisionWatch decisions =
-                new DecisionWatch(ports.mastership(), () -> executor.execute(this::obey));
+                new DecisionWatch(
+                        ports.mastership(), eras::localize, () -> executor.execute(this::obey));
         ReplicaContext context =
                 new ReplicaContext(
                         setup.group(),
@@ -377,6 +378,7 @@ final class Participation {
             attached.endRebuild();
             term = newTerm;
             master = newMaster;
+            eras.follow(newTerm);
             duties.follow(newTerm);
         }
     }

@@ -6,6 +6,7 @@ import io.waystation.spi.env.SerialExecutor;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -69,5 +70,20 @@ public final class ReplicaControl {
                         participation.stop(whenStopped);
                     }
                 });
+    }
+
+    /** Returns the group's options in the configuration document; empty while they are unknown. */
+    public Map<String, String> options() {
+        AttachedReplica attached = participation.attached();
+        Map<String, String> options = attached == null ? null : attached.decisions().options();
+        return options == null ? Map.of() : options;
+    }
+
+    /** Asks for another in-sync replica to become master if this one is. */
+    public void handOver() {
+        AttachedReplica attached = participation.attached();
+        if (attached != null && participation.isMaster()) {
+            boolean unused = attached.decisions().handOver();
+        }
     }
 }

@@ -29,6 +29,7 @@ import io.waystation.broker.remoting.produce.TransactionProcessor;
 import io.waystation.broker.remoting.resend.SendDeduplicator;
 import io.waystation.broker.remoting.session.Sessions;
 import io.waystation.broker.remoting.session.ZoneRule;
+import io.waystation.broker.replica.RestoredStore;
 import io.waystation.broker.replica.StoreCopies;
 import io.waystation.broker.site.OpenReplica;
 import io.waystation.broker.stats.Traffic;
@@ -41,9 +42,6 @@ import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
@@ -58,7 +56,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -127,6 +124,7 @@ public final class Broker implements AutoCloseable {
         List<SerialExecutor> started = List.of();
         try {
             StoreCopies.settle(options.folder());
+            RestoredStore.complete(node.stores(), options.group(), options.folder());
             opened = node.stores().open(options.group(), options.folder());
             HostAddress storeHost = port.storeHost();
             store = opened;
@@ -136,7 +134,7 @@ public final class Broker implements AutoCloseable {
             readers = new ReaderPool(node.threads().readers());
 
             engine = new GroupEngine(setup(storeHost), store, environment, executor, new Events());
-            engine.site().fence().configure(node.site());
+            engine.site().fence().configure(node.site().of(options.group()));
             routes = new RoutePublisher(node.routes(), options, port.endpoint(), engine);
             ZoneRule zones =
                     new ZoneRule(
@@ -291,12 +289,9 @@ public final class Broker implements AutoCloseable {
         return engine.status();
     }
 
-    /** As {@link GroupStore#backup}. */
-    public BackupSummary backup(Path folder, BackupProgress progress) {
-        BackupOrigin origin =
-                new BackupOrigin(
-                        options.node(), options.group(), strategies.name(), clock.wallMs());
-        return store.backup(folder, origin, progress);
+    /** Returns access to backups and scrubbing. */
+    public ReplicaMaintenance maintenance() {
+        return new ReplicaMaintenance(options, engine, store, clock, home);
     }
 
     /** {@code host:port} that clients are given, with the port that was really opened. */

@@ -33,6 +33,15 @@ final class HostedBackups implements GroupBackups {
 
     @Override
     public BackupSummary backup(GroupName name, Path folder, BackupProgress progress) {
+        return replica(name).backup(folder, null, progress);
+    }
+
+    @Override
+    public BackupSummary backup(GroupName name, Path folder, Path base, BackupProgress progress) {
+        return replica(name).backup(folder, base, progress);
+    }
+
+    private ReplicaMaintenance replica(GroupName name) {
         HostedGroup group = groups.find(name);
         Check.input(group != null, "This node has no replica of group %s", name);
         Broker broker = group == null ? null : group.broker();
@@ -40,6 +49,6 @@ final class HostedBackups implements GroupBackups {
             throw new WaystationException(
                     Category.RETRY, "Group " + name + " is not open at the moment");
         }
-        return broker.backup(folder, progress);
+        return broker.maintenance();
     }
 }

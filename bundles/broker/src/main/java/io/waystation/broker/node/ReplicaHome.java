@@ -72,6 +72,10 @@ final class ReplicaHome implements AutoCloseable {
         return rebuilds;
     }
 
+    ReplicaVerifier verifier() {
+        return verifier;
+    }
+
     /** Whether the replica's data is that of an id. */
     boolean isReplica(String id) {
         return folder.identity().replicaId().equals(id);

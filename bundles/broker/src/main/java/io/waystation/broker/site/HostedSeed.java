@@ -4,6 +4,8 @@ import io.waystation.broker.replica.QuarantineFolder;
 import io.waystation.spi.Check;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.ReplicaEra;
 import io.waystation.spi.replication.AdoptedLog;
 import io.waystation.spi.site.MirrorSeed;
@@ -61,20 +63,14 @@ final class HostedSeed implements MirrorSeed {
 
     @Override
     public synchronized void begin() {
-        boolean isFirstEra =
+        boolean unused =
                 access.withStore(
                         replica -> {
                             requireReplaceable(replica);
-
                             quarantine.keep(
                                     replica.engine().status().term(), replica.divergentTail());
-                            return ReplicaEra.of(replica.store().log().meta()).isFirst();
+                            return true;
                         });
-        Check.input(
-                isFirstEra,
-                "Group %s has changed its strategy to or from raft at this site and cannot be"
-                        + " seeded in place. Recreate the site with empty data directories",
-                options.group());
         write(SeedDirectory.Marker.NONE);
         directory.clearIncoming();
     }
@@ -95,6 +91,8 @@ final class HostedSeed implements MirrorSeed {
         boolean keepsOldData =
                 access.withStore(
                         open -> open.state().entry().isStale() && open.firstDivergentIndex() < 0);
+        ReplicaEra era = access.withStore(open -> ReplicaEra.of(open.store().log().meta()));
+        era.keep(directory.savedMeta());
         // Close first: other replicas install as soon as they see the marker.
         host.closeBroker();
         Term term = Collections.max(List.of(logTerm, replica.engine().status().term()));
@@ -115,6 +113,7 @@ final class HostedSeed implements MirrorSeed {
         if (Files.exists(directory.incoming())) {
             try (GroupStore store = stores.open(options.group(), directory.incoming())) {
                 AdoptedLog.mark(store.log(), marker.term());
+                continueEra(store.log());
             }
         }
         Path replaced = directory.swap(marker);
@@ -130,6 +129,21 @@ final class HostedSeed implements MirrorSeed {
                         MirrorSeed.Phase.INSTALLED, marker.snapshotId(), Term.NONE, false));
         LOG.info("Group {} has been seeded from the primary site", options.group());
         host.openBroker();
+    }
+
+    /** The controller's era outlasts the seeding. All replicas found it again on the snapshot. */
+    private void continueEra(MessageLog log) {
+        ReplicaEra era = ReplicaEra.of(directory.savedMeta());
+        if (!era.isFirst()) {
+            new ReplicaEra(
+                            era.strategy(),
+                            era.since(),
+                            LogEnd.of(log.bounds()),
+                            options.members(),
+                            true,
+                            log.bounds().lastIndex())
+                    .keep(log.meta());
+        }
     }
 
     /** A replica whose disk was replaced during a seeding is empty rather than stale. */

@@ -5,7 +5,10 @@ import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.log.LogMeta;
 import io.waystation.spi.site.MirrorSeed;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -87,6 +90,27 @@ final class SeedDirectory {
                 () ->
                         DurableFiles.replace(
                                 root.resolve("seed"), line.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    /** Returns a place for log metadata that must survive the replacement of the store. */
+    LogMeta savedMeta() {
+        return new LogMeta() {
+            @Override
+            public byte @Nullable [] get(String name) {
+                Path file = root.resolve("meta-" + name);
+                try {
+                    return Files.exists(file) ? Files.readAllBytes(file) : null;
+                } catch (IOException e) {
+                    throw new WaystationException(
+                            Category.ERROR, "Cannot read " + file + ": " + e, e);
+                }
+            }
+
+            @Override
+            public void put(String name, byte[] value) {
+                change(() -> DurableFiles.replace(root.resolve("meta-" + name), value));
+            }
+        };
     }
 
     /** Deletes the outgoing snapshot, and returns the path for the next one. */

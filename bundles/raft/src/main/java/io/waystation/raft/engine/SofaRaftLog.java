@@ -118,7 +118,8 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
         Term since = options.since();
         long last = log.bounds().lastIndex();
         boolean isFirst = since.equals(Term.NONE);
-        Optional<Term> adopted = AdoptedLog.lastTerm(log.meta()).filter(term -> isFirst);
+        Optional<Term> adopted =
+                AdoptedLog.lastTerm(log.meta()).filter(term -> term.compareTo(since) >= 0);
         if (isFirst && options.self().number() == 0 && adopted.isEmpty()) {
             Check.input(last == 0, "The log was not written by a member of a Raft group");
             // Others count on this member from now on, and it may stop before it has voted.

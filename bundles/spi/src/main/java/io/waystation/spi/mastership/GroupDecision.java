@@ -63,4 +63,10 @@ public record GroupDecision(
     public long registration(NodeId node) {
         return members.getOrDefault(node, 0L);
     }
+
+    /** Returns a copy with other position limits. */
+    public GroupDecision withReach(Reach other) {
+        return new GroupDecision(
+                group, version, term, master, inSync, members, options, era, other);
+    }
 }

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Marks a log that was copied from another site. All replicas of the group restart with the same
- * frames, all of them committed, and without any other {@link LogMeta}. A strategy that chooses its
- * own terms must continue above {@link #lastTerm}.
+ * Marks a log that was copied from another site or restored from a backup. All replicas of the
+ * group restart with the same frames, all of them committed, and without any other {@link LogMeta}.
+ * A strategy that chooses its own terms must continue above {@link #lastTerm}.
  */
 public final class AdoptedLog {
     private static final String NAME = "adopted";

@@ -55,4 +55,10 @@ public interface RouteRegistry {
      * that changes.
      */
     Map<String, TopicRoute> automaticTopics();
+
+    /**
+     * Reports whether this node's site is isolated. Its name server then disconnects clients that
+     * ask for a route, so that they try another.
+     */
+    default void setIsolated(boolean isIsolated) {}
 }

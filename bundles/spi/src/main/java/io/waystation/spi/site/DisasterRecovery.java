@@ -56,8 +56,28 @@ public interface DisasterRecovery {
             long position,
             Map<String, LogSource.Digest> digests) {}
 
+    /**
+     * A node of either site, or the witness.
+     *
+     * @param node its id; empty if it has never responded
+     * @param masterOf the groups whose master it is within its site
+     */
+    record SiteNode(
+            String site,
+            String address,
+            String node,
+            String zone,
+            boolean reachable,
+            List<String> masterOf) {}
+
     /** Returns the state of every known group, ordered by name. */
     List<LinkState> status();
+
+    /** Returns the state as of the latest poll. Does not block. */
+    List<LinkState> lastStatus();
+
+    /** Returns all configured nodes as of the latest poll. Does not block. */
+    List<SiteNode> nodes();
 
     /** Moves the primary role to a site without loss. Both sites must be reachable. */
     Transition switchover(GroupName group, String site);

@@ -20,8 +20,14 @@ public interface SiteAuthority {
      * @param epoch number of the epoch
      * @param untilNs end of the site lease on the node's monotonic clock; ignored without a witness
      * @param bytesLimit highest {@link LogPoint#bytes} that the log may reach
+     * @param throttledBytes writes slow down over this many bytes before the limit
      */
-    record Permit(int epoch, long untilNs, long bytesLimit) {}
+    record Permit(int epoch, long untilNs, long bytesLimit, long throttledBytes) {
+        /** Creates a permit without throttling. */
+        public Permit(int epoch, long untilNs, long bytesLimit) {
+            this(epoch, untilNs, bytesLimit, 0);
+        }
+    }
 
     /**
      * Reports the state of the other site. This ends the wait of a restarted primary, and fences a
@@ -34,6 +40,11 @@ public interface SiteAuthority {
 
     /** Replaces the permit. With a witness configured, a primary writes only while it has one. */
     void permit(Permit permit);
+
+    /**
+     * Lets a slave serve reads until its master's site lease ends, on this node's monotonic clock.
+     */
+    void permitReads(int epoch, long untilNs);
 
     /**
      * Refuses new writes for a time, and completes with the end of the log once those in flight are

@@ -1,6 +1,5 @@
 package io.waystation.spi.store;
 
-import java.io.BufferedInputStream;
 import io.waystation.spi.Check;
 import io.waystation.spi.Term;
 import io.waystation.spi.cluster.FormatVersion;
@@ -9,6 +8,7 @@ import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

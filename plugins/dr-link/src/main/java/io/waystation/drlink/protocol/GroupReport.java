@@ -14,6 +14,7 @@ import java.util.List;
  *
  * @param status null while the replica is closed
  * @param lagMs on a primary's master, the age of the oldest record that the mirror lacks; else -1
+ * @param leaseLeftNs the remaining time of the site lease that this replica holds; else 0
  * @param problem what keeps the link from working; empty if nothing does
  */
 public record GroupReport(
@@ -22,4 +23,5 @@ public record GroupReport(
         @Nullable SiteStatus status,
         MirrorSeed.Progress seed,
         long lagMs,
+        long leaseLeftNs,
         String problem) {}

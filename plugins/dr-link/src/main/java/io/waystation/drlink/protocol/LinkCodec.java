@@ -10,6 +10,7 @@ import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
 import io.waystation.spi.site.MirrorSeed;
+import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
@@ -94,16 +95,31 @@ public final class LinkCodec {
                 new GroupName(in.text()), in.text(), in.integer(), in.flag(), in.number(), digests);
     }
 
+    public static void putSection(PacketWriter out, SharedSettings.Section section) {
+        out.list(
+                section.values().entrySet(),
+                (to, value) -> to.text(value.getKey()).text(value.getValue()));
+        out.text(section.name()).number(section.version());
+    }
+
+    static SharedSettings.Section section(PacketReader in) {
+        Map<String, String> values = new TreeMap<>();
+        in.list(from -> Map.entry(from.text(), from.text()))
+                .forEach(value -> values.put(value.getKey(), value.getValue()));
+        return new SharedSettings.Section(in.text(), in.number(), values);
+    }
+
     public static void putReport(PacketWriter out, NodeReport report) {
         out.text(report.site())
                 .text(report.node().value())
+                .text(report.zone())
                 .flag(report.hasWitness())
                 .list(report.groups(), LinkCodec::putGroup);
     }
 
     static NodeReport report(PacketReader in) {
         return new NodeReport(
-                in.text(), new NodeId(in.text()), in.flag(), in.list(LinkCodec::group));
+                in.text(), new NodeId(in.text()), in.text(), in.flag(), in.list(LinkCodec::group));
     }
 
     private static void putGroup(PacketWriter out, GroupReport group) {
@@ -116,6 +132,7 @@ public final class LinkCodec {
         out.text(group.seed().phase().name())
                 .number(group.seed().snapshotId())
                 .number(group.lagMs())
+                .number(group.leaseLeftNs())
                 .text(group.problem());
     }
 
@@ -125,6 +142,7 @@ public final class LinkCodec {
                 in.list(from -> new NodeId(from.text())),
                 in.flag() ? status(in) : null,
                 new MirrorSeed.Progress(in.constant(MirrorSeed.Phase.class), in.number()),
+                in.number(),
                 in.number(),
                 in.text());
     }

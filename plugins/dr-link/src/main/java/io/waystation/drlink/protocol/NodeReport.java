@@ -9,4 +9,5 @@ import java.util.List;
  *
  * @param hasWitness whether it writes only under a site lease
  */
-public record NodeReport(String site, NodeId node, boolean hasWitness, List<GroupReport> groups) {}
+public record NodeReport(
+        String site, NodeId node, String zone, boolean hasWitness, List<GroupReport> groups) {}

@@ -11,5 +11,6 @@ public enum Operation {
     READ_FILE,
     SWITCHOVER,
     FAILOVER,
-    RESEED
+    RESEED,
+    SETTINGS
 }

@@ -9,8 +9,10 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
+import io.waystation.spi.site.SharedSettings;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The requests that one node serves. Thread-safe; methods block and fail as {@link LinkClient#call}
@@ -26,6 +28,12 @@ public record RemoteNode(LinkClient client) {
     public NodeReport report() {
         return LinkCodec.report(
                 client.call(out -> out.text(Operation.REPORT.name()), SHORT_TIMEOUT_MS));
+    }
+
+    /** Returns the users and settings of the node's site. */
+    public List<SharedSettings.Section> settings() {
+        return client.call(out -> out.text(Operation.SETTINGS.name()), READ_TIMEOUT_MS)
+                .list(LinkCodec::section);
     }
 
     /** Sends a ballot to the node's voter. */

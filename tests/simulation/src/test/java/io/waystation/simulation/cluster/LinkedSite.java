@@ -9,11 +9,13 @@ import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineFolder;
 import io.waystation.broker.single.SingleReplicationStrategy;
 import io.waystation.drlink.DrLink;
+import io.waystation.drlink.LinkHost;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.access.AccessRules;
+import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.replication.GroupOptions;
@@ -87,7 +89,16 @@ final class LinkedSite implements AutoCloseable {
 
     void startLink(NodeId node) {
         List<SiteGroup> replicas = List.of(replica(node));
-        links.put(node, new DrLink(sites.linkOptions(node, name), TwoSites.KEYS, () -> replicas));
+        links.put(
+                node,
+                new DrLink(
+                        sites.linkOptions(node, name),
+                        TwoSites.KEYS,
+                        new LinkHost(
+                                "default",
+                                () -> replicas,
+                                () -> Optional.of(nameServer.registry()),
+                                Optional::empty)));
     }
 
     void startBroker(NodeId node) {
@@ -241,6 +252,13 @@ final class LinkedSite implements AutoCloseable {
     Map<Long, String> read() throws Exception {
         try (RawClient client = new RawClient(status().address())) {
             return client.read(TwoSites.TOPIC, 0);
+        }
+    }
+
+    /** Returns the kinds of the master's alarms. */
+    Set<String> alarms() throws Exception {
+        try (RawClient client = new RawClient(status().address())) {
+            return client.alarms().stream().map(ReplicaAlarm::kind).collect(Collectors.toSet());
         }
     }
 

@@ -73,6 +73,7 @@ final class OneVoter implements AutoCloseable {
     private final Map<NodeId, SelfElectedReplica> selfElected = new ConcurrentHashMap<>();
     private final Set<NodeId> askedToChange = ConcurrentHashMap.newKeySet();
     private volatile boolean isHoldingChanges;
+    private volatile @Nullable NodeId successor;
     private List<NodeId> wanted;
     private GroupCommand.@Nullable HandOver handOver;
     private final GroupName name;
@@ -121,6 +122,11 @@ final class OneVoter implements AutoCloseable {
     /** Requests a hand-over; ignored unless the candidate is in sync. */
     void handOver(NodeId candidate) {
         thread.execute(() -> beginHandOver(group(), candidate));
+    }
+
+    /** Sets who takes over when a master itself asks for a hand-over; null for nobody. */
+    void grantHandOversTo(@Nullable NodeId candidate) {
+        successor = candidate;
     }
 
     private void beginHandOver(GroupRecord group, NodeId candidate) {
@@ -362,6 +368,15 @@ final class OneVoter implements AutoCloseable {
                             ? lease.untilNs(moment())
                             : Long.MIN_VALUE;
             return until == Long.MIN_VALUE ? until : until - aheadNs.get();
+        }
+
+        @Override
+        public boolean handOver() {
+            NodeId candidate = successor;
+            if (candidate != null) {
+                OneVoter.this.handOver(candidate);
+            }
+            return candidate != null;
         }
 
         @Override

@@ -159,10 +159,31 @@ final class RawClient implements AutoCloseable {
 
     /** The nodes that this replica's alarms report as diverged. */
     Set<NodeId> diverged() throws Exception {
-        return ReplicaAlarm.listIn(runtime()).stream()
+        return alarms().stream()
                 .filter(alarm -> alarm.kind().equals(ReplicaVerifier.ALARM))
                 .map(alarm -> new NodeId(alarm.subject()))
                 .collect(Collectors.toSet());
+    }
+
+    List<ReplicaAlarm> alarms() throws Exception {
+        return ReplicaAlarm.listIn(runtime());
+    }
+
+    /** Returns the response code of a pull. */
+    int tryPull(String topic) throws Exception {
+        return code(pullRequest(topic, 0));
+    }
+
+    /** Returns a name server's response code for a route request. */
+    int tryRoute(String topic) throws Exception {
+        return code(
+                RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).add("topic", topic));
+    }
+
+    private int code(RemotingCommand request) throws Exception {
+        RemotingCommand response = call(request);
+        response.release();
+        return response.code();
     }
 
     private Map<String, String> runtime() throws Exception {

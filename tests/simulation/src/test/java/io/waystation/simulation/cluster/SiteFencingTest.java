@@ -142,7 +142,8 @@ class SiteFencingTest {
 
     @Test
     void writesAreRefusedAtTheLagLimitUntilTheLinkResumes() throws Exception {
-        sites.limits = new LinkOptions.Limits(50_000, true, 0, TwoSites.LEASE_NS);
+        sites.limits =
+                new LinkOptions.Limits(50_000, LinkOptions.LagAction.REFUSE, 0, TwoSites.LEASE_NS);
         sites.start();
         sites.await(
                 "the first measurement",
@@ -164,7 +165,9 @@ class SiteFencingTest {
 
     @Test
     void theBandwidthLimitCountsCompressedBytes() {
-        sites.limits = new LinkOptions.Limits(256 << 20, false, 20_000, TwoSites.LEASE_NS);
+        sites.limits =
+                new LinkOptions.Limits(
+                        256 << 20, LinkOptions.LagAction.ALARM, 20_000, TwoSites.LEASE_NS);
         sites.start();
         // Uncompressed, this would take longer than the test waits.
         sites.a.send("x".repeat(500_000), 10);
@@ -226,7 +229,8 @@ class SiteFencingTest {
     @Test
     @Tag("full")
     void aMirrorBeyondTheLimitIsPromotedOnlyByAnOperator() throws Exception {
-        sites.limits = new LinkOptions.Limits(50_000, false, 0, TwoSites.LEASE_NS);
+        sites.limits =
+                new LinkOptions.Limits(50_000, LinkOptions.LagAction.ALARM, 0, TwoSites.LEASE_NS);
         sites.addWitness();
         sites.start();
         sites.cut("a", "b");

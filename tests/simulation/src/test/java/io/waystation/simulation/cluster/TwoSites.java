@@ -5,6 +5,7 @@ import io.waystation.drill.cluster.FreePorts;
 import io.waystation.drill.cluster.SharedLinkKey;
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.drlink.DrLink;
+import io.waystation.drlink.LinkHost;
 import io.waystation.drlink.LinkOptions;
 import io.waystation.drlink.net.LinkKeys;
 import io.waystation.spi.NodeId;
@@ -38,7 +39,8 @@ final class TwoSites implements AutoCloseable {
     final Path directory;
     final LinkedSite a;
     final LinkedSite b;
-    LinkOptions.Limits limits = new LinkOptions.Limits(256 << 20, false, 0, LEASE_NS);
+    LinkOptions.Limits limits =
+            new LinkOptions.Limits(256 << 20, LinkOptions.LagAction.ALARM, 0, LEASE_NS);
 
     private final Map<NodeId, Integer> ports = new HashMap<>();
     private final Map<String, TcpRelay> relays = new HashMap<>();
@@ -85,7 +87,7 @@ final class TwoSites implements AutoCloseable {
                                 directory.resolve("w"),
                                 limits),
                         KEYS,
-                        List::of);
+                        new LinkHost("default", List::of, Optional::empty, Optional::empty));
         for (LinkedSite site : List.of(a, b)) {
             site.setup = new SiteSetup(site.name, "a", true, site.setup.startupWaitMs(), true);
         }

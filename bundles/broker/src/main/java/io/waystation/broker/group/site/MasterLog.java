@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
  * Replica}; mirrored and {@code SITE} records are {@linkplain #submit submitted}. Confined to the
  * group's executor.
  */
-final class MasterLog implements Replica {
+final class MasterLog implements ThrottledReplica {
     /**
      * A strategy may fsync each record: yield in between so that its heartbeats are not delayed.
      */
@@ -28,6 +29,9 @@ final class MasterLog implements Replica {
 
     private static final int UNCOMMITTED_RECORDS_MAX = 256;
     private static final int SUBMISSIONS_MAX = 8;
+
+    /** Well below the 3 s send timeout of RocketMQ clients. */
+    private static final long DELAY_NS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final Replica replica;
     private final Term term;
@@ -70,6 +74,11 @@ final class MasterLog implements Replica {
 
     boolean isIdle() {
         return end() <= state.point().position();
+    }
+
+    @Override
+    public long delayNs() {
+        return (long) (DELAY_NS_MAX * fence.throttling(state.point().bytes()));
     }
 
     @Override

@@ -52,6 +52,11 @@ final class SiteCommands implements SiteAuthority {
     }
 
     @Override
+    public void permitReads(int epoch, long untilNs) {
+        post(() -> fence.permitReads(epoch, untilNs));
+    }
+
+    @Override
     public void resume() {
         post(gate::resume);
     }

@@ -1,6 +1,7 @@
 package io.waystation.broker.group.site;
 
 import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.mastership.Reach;
 import io.waystation.spi.site.SiteAuthority;
 import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteRole;
@@ -23,6 +24,10 @@ public final class SiteFence {
     private volatile SiteAuthority.Permit permit = new SiteAuthority.Permit(-1, 0, 0);
     private volatile boolean isWaitingForPeer;
     private volatile long waitUntilNs;
+    private volatile ReadLease readLease = new ReadLease(-1, 0);
+    private volatile long positionFloor;
+
+    private record ReadLease(int epoch, long untilNs) {}
 
     private record Peer(int epoch, String primaryAddress) {}
 
@@ -83,9 +88,46 @@ public final class SiteFence {
         return !isOwner() && known.epoch >= state.epoch().number() ? known.primaryAddress : "";
     }
 
-    /** Returns why clients may not read here, or null if they may. Only a master holds a lease. */
+    /** Returns why clients may not read here, or null if they may. */
     public @Nullable String readObstacle() {
-        return isMaster.getAsBoolean() ? writeObstacle() : roleObstacle();
+        ReadLease lease = readLease;
+        return !isMaster.getAsBoolean() && isValid(lease.epoch, lease.untilNs)
+                ? roleObstacle()
+                : writeObstacle();
+    }
+
+    private boolean isValid(int epoch, long untilNs) {
+        return epoch == state.epoch().number() && clock.monotonicNs() - untilNs < 0;
+    }
+
+    /**
+     * Returns the position limits for the local strategy. A mirror must not write the offset gap of
+     * an unclean election: it fetches the lost records again, and writes the gap if it becomes the
+     * primary.
+     */
+    public Reach localize(Reach decided) {
+        positionFloor = decided.start();
+        return isOwner() ? decided : new Reach(0, decided.limit());
+    }
+
+    /** Returns the position below which the controller expects no local write. */
+    long positionFloor() {
+        return positionFloor;
+    }
+
+    /**
+     * Returns how far a log of this size is between the start of throttling (0) and its limit (1).
+     */
+    double throttling(long bytes) {
+        SiteAuthority.Permit held = permit;
+        if (held.throttledBytes() == 0 || held.epoch() != state.epoch().number()) {
+            return 0;
+        }
+        return Math.clamp(1 - (double) (held.bytesLimit() - bytes) / held.throttledBytes(), 0, 1);
+    }
+
+    void permitReads(int epoch, long untilNs) {
+        readLease = new ReadLease(epoch, untilNs);
     }
 
     private @Nullable String roleObstacle() {
@@ -111,9 +153,9 @@ public final class SiteFence {
             return obstacle;
         }
         SiteAuthority.Permit held = permit;
-        boolean hasLease =
-                held.epoch() == state.epoch().number() && clock.monotonicNs() - held.untilNs() < 0;
-        return hasLease ? null : "this site has no lease from the witness or the other site";
+        return isValid(held.epoch(), held.untilNs())
+                ? null
+                : "this site has no lease from the witness or the other site";
     }
 
     /** Returns the highest {@link LogPoint#bytes} that local writes may reach. */

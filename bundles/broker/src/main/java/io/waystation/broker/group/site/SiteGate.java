@@ -6,6 +6,7 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.SiteAuthority;
@@ -13,6 +14,7 @@ import io.waystation.spi.site.SiteRole;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -127,8 +129,7 @@ public final class SiteGate {
                     && pause == null
                     && current.isIdle()
                     && fence.writeObstacle() == null) {
-                isWriting = true;
-                writers.start(current, current.term());
+                startWriters(current);
             }
             current.applied();
         }
@@ -184,6 +185,17 @@ public final class SiteGate {
         }
         if (!isWriting && current.isIdle()) {
             active.drained.complete(state.point());
+        }
+    }
+
+    private void startWriters(MasterLog current) {
+        if (state.epoch().isLinked() && current.end() < fence.positionFloor()) {
+            current.submit(
+                    List.of(BatchBuilder.gap(fence.positionFloor(), writers.lastTimeMs())),
+                    new CompletableFuture<>());
+        } else {
+            isWriting = true;
+            writers.start(current, current.term());
         }
     }
 

@@ -1,5 +1,9 @@
 package io.waystation.broker.group.site;
 
+import io.waystation.spi.GroupName;
+
+import java.util.Set;
+
 /**
  * The disaster-recovery settings that the broker enforces.
  *
@@ -8,13 +12,35 @@ package io.waystation.broker.group.site;
  * @param hasPeer whether a link to another site is configured
  * @param startupWaitMs how long a restarted primary waits for the other site before it writes
  * @param requiresLease whether a witness is configured
+ * @param groups the names of the linked groups; empty if all are linked
  */
 public record SiteSetup(
         String site,
         String initialPrimary,
         boolean hasPeer,
         long startupWaitMs,
-        boolean requiresLease) {
+        boolean requiresLease,
+        Set<String> groups) {
     /** The settings of a node without disaster recovery. */
     public static final SiteSetup NONE = new SiteSetup("", "", false, 0, false);
+
+    /** Creates settings that link all groups. */
+    public SiteSetup(
+            String site,
+            String initialPrimary,
+            boolean hasPeer,
+            long startupWaitMs,
+            boolean requiresLease) {
+        this(site, initialPrimary, hasPeer, startupWaitMs, requiresLease, Set.of());
+    }
+
+    /** Returns whether a group takes part in the link. */
+    public boolean links(GroupName group) {
+        return groups.isEmpty() || groups.contains(group.value());
+    }
+
+    /** Returns the settings of one group. A group outside the link belongs to this site. */
+    public SiteSetup of(GroupName group) {
+        return links(group) ? this : new SiteSetup(site, site, false, 0, false);
+    }
 }

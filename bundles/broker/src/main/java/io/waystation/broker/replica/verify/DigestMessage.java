@@ -32,7 +32,9 @@ sealed interface DigestMessage {
         /** A peer contradicts the last requested frame; the receiver should compare it too. */
         DISPUTED,
         /** The sender's log is wrong. */
-        DIVERGED
+        DIVERGED,
+        /** The sender's files are damaged, and it is being rebuilt. */
+        DAMAGED
     }
 
     /** Requests the digests of the newest applied frames in a range. */

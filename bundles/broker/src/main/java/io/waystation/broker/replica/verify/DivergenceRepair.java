@@ -26,6 +26,9 @@ final class DivergenceRepair {
     /** After so many rounds, a diverged peer that had decided to stop is out of the in-sync set. */
     private static final int SETTLING_ROUNDS = 3;
 
+    /** Stands for the wrong frame of a replica whose log is right but whose files are damaged. */
+    static final long NO_WRONG_FRAME = Long.MAX_VALUE;
+
     private final NodeId self;
     private final GroupEngine engine;
     private final MessageLog log;
@@ -53,11 +56,16 @@ final class DivergenceRepair {
         this.quarantine = quarantine;
         this.rebuilds = rebuilds;
         firstWrongIndex = wrongIndex;
-        searchIndex = wrongIndex - 1;
+        searchIndex = wrongIndex == NO_WRONG_FRAME ? 0 : wrongIndex - 1;
+        isQuarantined = wrongIndex == NO_WRONG_FRAME;
     }
 
     Request request(long id) {
-        return new Request(id, State.DIVERGED, 0, searchIndex);
+        return new Request(
+                id,
+                firstWrongIndex == NO_WRONG_FRAME ? State.DAMAGED : State.DIVERGED,
+                0,
+                searchIndex);
     }
 
     /** Returns whether the search needs another response from this peer. */

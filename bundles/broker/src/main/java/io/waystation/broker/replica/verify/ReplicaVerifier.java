@@ -3,6 +3,7 @@ package io.waystation.broker.replica.verify;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupStatus;
 import io.waystation.broker.replica.Rebuilds;
+import io.waystation.broker.replica.scrub.ScrubTarget;
 import io.waystation.broker.replica.verify.DigestMessage.Request;
 import io.waystation.broker.replica.verify.DigestMessage.Response;
 import io.waystation.broker.replica.verify.DigestMessage.State;
@@ -12,6 +13,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.Quarantine;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.transport.ChannelListener;
@@ -23,6 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -54,9 +58,11 @@ public final class ReplicaVerifier implements AutoCloseable {
     private final DivergenceDetector detector;
     private final SerialExecutor executor;
     private final NodeChannel channel;
+    private final List<CatchUp> catchUps = new ArrayList<>();
+    private @Nullable RepairReadiness damage;
     private @Nullable DivergenceRepair repair;
 
-    /** Changes when the replica is found diverged, so that earlier responses are ignored. */
+    /** Changes whenever earlier responses must be ignored. */
     private long requestId;
 
     private String lastFailure = "";
@@ -90,6 +96,27 @@ public final class ReplicaVerifier implements AutoCloseable {
         executor.schedule(ROUND_NS, this::tick);
     }
 
+    /** Rebuilds this replica, whose files are damaged, as soon as the group can spare it. */
+    public void repairDamage(GroupOptions defaults) {
+        executor.execute(() -> damage = new RepairReadiness(engine, defaults));
+    }
+
+    /**
+     * Blocks until this replica has applied all that is committed now; returns false at the
+     * timeout.
+     */
+    public boolean awaitCaughtUp(long timeoutMs) {
+        CatchUp wait = new CatchUp();
+        executor.execute(
+                () -> {
+                    if (repair == null && !wait.poll(engine.status())) {
+                        requestId++;
+                        catchUps.add(wait);
+                    }
+                });
+        return wait.result().completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS).join();
+    }
+
     @Override
     public void close() {
         channel.close();
@@ -109,6 +136,18 @@ public final class ReplicaVerifier implements AutoCloseable {
     private void endRound() {
         if (repair != null) {
             repair.endRound();
+            return;
+        }
+        catchUps.removeIf(wait -> wait.poll(engine.status()));
+        if (damage != null && damage.endRound()) {
+            requestId++;
+            repair =
+                    new DivergenceRepair(
+                            engine,
+                            store.log(),
+                            DivergenceRepair.NO_WRONG_FRAME,
+                            quarantine,
+                            rebuilds);
             return;
         }
         detector.endRound()
@@ -159,6 +198,12 @@ public final class ReplicaVerifier implements AutoCloseable {
 
     private void accept(NodeId peer, Response response) {
         if (repair == null) {
+            if (response.isFromMaster()) {
+                catchUps.forEach(wait -> wait.masterIsAt(response.appliedPosition()));
+            }
+            if (damage != null) {
+                damage.accept(peer, response);
+            }
             detector.accept(peer, response);
         } else if (repair.accept(peer, response)) {
             sendRequest(peer);
@@ -172,6 +217,14 @@ public final class ReplicaVerifier implements AutoCloseable {
             detector.dispute(request.throughIndex());
         } else if (request.state() == State.DIVERGED && isMaster) {
             engine.alarms().raise(alarm(peer), ALARM_MS);
+        } else if (request.state() == State.DAMAGED && isMaster) {
+            engine.alarms()
+                    .raise(
+                            ScrubTarget.alarm(
+                                    peer,
+                                    "It is rebuilt from the master. Check that node's log and"
+                                            + " disk."),
+                            ALARM_MS);
         }
         long throughIndex = Math.min(request.throughIndex(), store.appliedIndex());
 

@@ -1,0 +1,82 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.replica.scrub.ScrubTarget;
+import io.waystation.broker.replica.verify.ReplicaVerifier;
+import io.waystation.spi.Check;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.store.BackupOrigin;
+import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupSummary;
+import io.waystation.spi.store.GroupStore;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
+
+/** Backups and scrubbing of one open replica. Thread-safe. */
+public final class ReplicaMaintenance {
+    private static final long CATCH_UP_TIMEOUT_MS = 30_000;
+
+    private final BrokerOptions options;
+    private final GroupEngine engine;
+    private final GroupStore store;
+    private final NodeClock clock;
+
+    /** Null if the group has one replica. */
+    private final @Nullable ReplicaVerifier verifier;
+
+    ReplicaMaintenance(
+            BrokerOptions options,
+            GroupEngine engine,
+            GroupStore store,
+            NodeClock clock,
+            @Nullable ReplicaHome home) {
+        this.options = options;
+        this.engine = engine;
+        this.store = store;
+        this.clock = clock;
+        this.verifier = home == null ? null : home.verifier();
+    }
+
+    /**
+     * Writes a backup with everything that the group has committed. Blocks.
+     *
+     * @param base an earlier backup of this replica; null for a full backup
+     */
+    public BackupSummary backup(Path directory, @Nullable Path base, BackupProgress progress) {
+        BackupOrigin origin =
+                new BackupOrigin(
+                        options.node(),
+                        options.group(),
+                        engine.strategy(options.strategy()),
+                        clock.wallMs());
+        Check.input(
+                !engine.site().state().entry().isStale(),
+                "Group %s is being seeded at this site; back it up at the primary",
+                options.group());
+        Check.input(
+                verifier == null || verifier.awaitCaughtUp(CATCH_UP_TIMEOUT_MS),
+                "The replica of group %s on node %s did not catch up with a master within %s ms;"
+                        + " back up the master instead",
+                options.group(),
+                options.node(),
+                CATCH_UP_TIMEOUT_MS);
+        return base == null
+                ? store.backup(directory, origin, progress)
+                : store.backup(directory, base, origin, progress);
+    }
+
+    /** Returns this replica for the scrubber. */
+    public ScrubTarget scrubTarget() {
+        ReplicaVerifier peers = verifier;
+        return new ScrubTarget(
+                options.group(),
+                options.node(),
+                store,
+                options.folder(),
+                engine.alarms(),
+                peers == null ? null : () -> peers.repairDamage(options.replicas().options()));
+    }
+}

@@ -1,0 +1,80 @@
+package io.waystation.broker.replica;
+
+import io.waystation.broker.group.LogReplay;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.replication.AdoptedLog;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.GroupStoreProvider;
+import io.waystation.spi.store.RestoreLog;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** Completes a store that was restored from a backup by replaying its {@link RestoreLog}. */
+public final class RestoredStore {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoredStore.class);
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int ATTEMPTS_MAX = 1_200;
+
+    private RestoredStore() {}
+
+    /**
+     * Does nothing for any other store. Call it before the store is opened; it resumes after a
+     * crash.
+     */
+    public static void complete(GroupStoreProvider stores, GroupName group, Path directory) {
+        if (Files.notExists(RestoreLog.in(directory))) {
+            return;
+        }
+        LOG.info("Group {}: completing the restore from a backup", group);
+        try (GroupStore store = stores.openWithFsync(group, directory)) {
+            LogReplay replay = new LogReplay(store);
+            RestoreLog.read(directory, frame -> add(replay, frame));
+            CompletableFuture<Boolean> durable = new CompletableFuture<>();
+            store.log().force(() -> durable.complete(true));
+            durable.join();
+            AdoptedLog.mark(store.log(), Term.NONE);
+            DurableFiles.delete(RestoreLog.in(directory));
+            LOG.info(
+                    "Group {} is restored and continues at position {}",
+                    group,
+                    store.status().appliedPosition());
+        } catch (IOException e) {
+            throw new WaystationException(
+                    Category.FATAL,
+                    "Cannot replay "
+                            + RestoreLog.in(directory)
+                            + " ("
+                            + e
+                            + "). Restore the backup again",
+                    e);
+        }
+    }
+
+    /** The journal refuses frames while the store's background writer catches up. */
+    private static void add(LogReplay replay, LogFrame frame) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                replay.add(frame);
+                return;
+            } catch (WaystationException e) {
+                if (e.category() != Category.RETRY || attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+                LockSupport.parkNanos(RETRY_NS);
+            }
+        }
+    }
+}

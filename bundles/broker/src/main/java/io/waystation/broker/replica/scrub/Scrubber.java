@@ -1,0 +1,117 @@
+package io.waystation.broker.replica.scrub;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.StoreScrub;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Verifies a node's replicas periodically, one at a time and at a limited rate, on its own thread.
+ * Thread-safe.
+ */
+public final class Scrubber implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+
+    /** An empty file in the store, modified at the end of each pass that found no damage. */
+    private static final String MARKER = "scrubbed";
+
+    private static final int TASKS_MAX = 16;
+
+    private final Options options;
+    private final Supplier<List<ScrubTarget>> replicas;
+    private final NodeClock clock;
+    private final SerialExecutor executor;
+
+    /** When each group's last pass ended, whatever it found. Confined to the executor. */
+    private final Map<GroupName, Long> endedMs = new HashMap<>();
+
+    /**
+     * The schedule.
+     *
+     * @param intervalMs between two passes over one replica; 0 disables the scrub
+     * @param idleMs the pause after the start and after each pass
+     */
+    public record Options(long intervalMs, long bytesPerSecond, long idleMs) {}
+
+    /** Starts the schedule. */
+    public Scrubber(
+            Options options, Supplier<List<ScrubTarget>> replicas, NodeEnvironment environment) {
+        this.options = options;
+        this.replicas = replicas;
+        this.clock = environment.clock();
+        this.executor = environment.executor("scrub", TASKS_MAX);
+        if (options.intervalMs > 0) {
+            idle();
+        }
+    }
+
+    private void idle() {
+        executor.schedule(TimeUnit.MILLISECONDS.toNanos(options.idleMs), this::startNext);
+    }
+
+    private void startNext() {
+        replicas.get().stream()
+                .filter(
+                        replica ->
+                                Math.abs(clock.wallMs() - lastPassMs(replica))
+                                        >= options.intervalMs)
+                .min(Comparator.comparingLong(this::lastPassMs))
+                .ifPresentOrElse(replica -> step(replica, replica.store().scrub(), 0), this::idle);
+    }
+
+    private long lastPassMs(ScrubTarget replica) {
+        return endedMs.getOrDefault(
+                replica.group(), replica.directory().resolve(MARKER).toFile().lastModified());
+    }
+
+    private void step(ScrubTarget replica, StoreScrub pass, long verifiedBytes) {
+        try {
+            long bytes = pass.step();
+            if (bytes != StoreScrub.DONE) {
+                executor.schedule(
+                        TimeUnit.SECONDS.toNanos(bytes) / options.bytesPerSecond,
+                        () -> step(replica, pass, verifiedBytes + bytes));
+                return;
+            }
+            endedMs.put(replica.group(), clock.wallMs());
+            LOG.info(
+                    "Group {}: the scrub verified {} bytes and found no damage",
+                    replica.group(),
+                    verifiedBytes);
+            replica.alarms().clear(ScrubTarget.ALARM, replica.node().value());
+            DurableFiles.replace(replica.directory().resolve(MARKER), "");
+        } catch (WaystationException e) {
+            if (e.category() != Category.RETRY) {
+                endedMs.put(replica.group(), clock.wallMs());
+                replica.reportDamage(String.valueOf(e.getMessage()));
+            }
+        } catch (IOException | RuntimeException e) {
+            endedMs.put(replica.group(), clock.wallMs());
+            LOG.warn(
+                    "Group {}: the scrub failed and is repeated after its interval",
+                    replica.group(),
+                    e);
+        }
+        idle();
+    }
+
+    @Override
+    public void close() {
+        executor.close();
+    }
+}

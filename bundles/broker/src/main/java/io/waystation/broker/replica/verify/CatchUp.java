@@ -1,0 +1,32 @@
+package io.waystation.broker.replica.verify;
+
+import io.waystation.broker.group.GroupStatus;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Waits until a replica has applied what its master had committed when the wait began. Not
+ * thread-safe.
+ */
+final class CatchUp {
+    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private long target = Long.MAX_VALUE;
+
+    /** Completes with true when the replica has caught up. Thread-safe. */
+    CompletableFuture<Boolean> result() {
+        return result;
+    }
+
+    /** Notes a position that the master reported after the wait began. */
+    void masterIsAt(long position) {
+        target = Math.min(target, position);
+    }
+
+    /** Returns whether the wait is over. */
+    boolean poll(GroupStatus own) {
+        if (own.role() == GroupStatus.Role.MASTER || own.committedPosition() >= target) {
+            result.complete(true);
+        }
+        return result.isDone();
+    }
+}

@@ -1,0 +1,59 @@
+package io.waystation.drlink;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.site.SharedSettings;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Merges the other site's users and settings into this site's. Acts on the master of the first
+ * linked group. For one thread.
+ */
+record SettingsFollower(LinkHost host, Topology topology, Map<GroupName, GroupLink> links) {
+    private static final long ALARM_MS = 15_000;
+
+    void step() {
+        SharedSettings settings = host.settings().get().orElse(null);
+        GroupLink first = topology.firstLinkedGroup().map(links::get).orElse(null);
+        if (settings == null || first == null) {
+            return;
+        }
+        LinkContext context = first.context();
+        try {
+            context.group()
+                    .status()
+                    .filter(SiteStatus::isMaster)
+                    .ifPresent(
+                            own ->
+                                    settings.merge(
+                                            fetch(context, own), own.role() == SiteRole.PRIMARY));
+        } catch (WaystationException e) {
+            // An unreachable site or controller has its own alarm.
+            if (e.category() != Category.RETRY) {
+                context.group()
+                        .alarms()
+                        .raise(
+                                new ReplicaAlarm(
+                                        "DR_SETTINGS",
+                                        context.options().peerSite(),
+                                        0,
+                                        "Users and settings do not follow the other site: "
+                                                + e.getMessage()),
+                                ALARM_MS);
+            }
+        }
+    }
+
+    private static List<SharedSettings.Section> fetch(LinkContext context, SiteStatus own) {
+        return context.peer()
+                .filter(peer -> own.epoch().isLinked() && peer.status().epoch().equals(own.epoch()))
+                .map(peer -> peer.remote().settings())
+                .orElse(List.of());
+    }
+}

@@ -1,0 +1,144 @@
+package io.waystation.simulation.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.replication.masterslave.AsyncStrategy;
+import io.waystation.replication.masterslave.SyncStrategy;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.store.lmdb.backup.Backup;
+import io.waystation.store.lmdb.backup.RestorePoint;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Backups of a replicated group, restored into a new cluster. */
+class RestoredGroupTest {
+    private static final String TOPIC = "T";
+    private static final NodeId N3 = ThreeBrokers.NODES.getLast();
+    private static final long GAP = 1L << 44;
+
+    private final Map<Long, String> expected = new TreeMap<>();
+
+    @TempDir Path directory;
+
+    @Test
+    void aSlavesBackupFromAfterAStrategyChangeRestoresWithEqualDigests() throws Exception {
+        restores("raft", "sync");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft,raft", "async,async", "sync,raft"})
+    @Tag("full")
+    void restores(String from, String to) throws Exception {
+        Backup backup;
+        String digest;
+        try (ThreeBrokers old = GroupOperator.startBrokers(directory.resolve("old"))) {
+            send(old);
+            new GroupOperator(old).changeStrategy(from);
+            send(old);
+            old.awaitEqual();
+            backup = backUp(old, "backup");
+            digest = digest(old);
+        }
+        try (ThreeBrokers restored = restore(RestorePoint.endOf(backup), to, 0)) {
+            restored.awaitSettled();
+            restored.awaitEqual();
+            assertEquals(digest, digest(restored));
+
+            // An empty replica replays the old cluster's log, strategy change included.
+            restored.kill(N3);
+            restored.wipe(N3);
+            restored.start(N3);
+            send(restored);
+            assertHoldsExactlyTheExpected(restored);
+        }
+    }
+
+    @Test
+    void restoresToAPointInTimeWithoutReusingOffsets() throws Exception {
+        Backup base;
+        Backup later;
+        Instant time;
+        try (ThreeBrokers old = GroupOperator.startBrokers(directory.resolve("old"))) {
+            send(old);
+            base = backUp(old, "base");
+            send(old);
+            time = Instant.now();
+            old.await("the clock", () -> System.currentTimeMillis() > time.toEpochMilli());
+            new GroupOperator(old).send(TOPIC, "unwanted", 5);
+            later = backUp(old, "later");
+        }
+        assertEquals(15, later.verify(), "a slave's backup has all acknowledged messages");
+        assertThrows(WaystationException.class, () -> RestorePoint.at(time, base, null));
+        assertThrows(WaystationException.class, () -> RestorePoint.at(time, later, later));
+        assertThrows(WaystationException.class, () -> RestorePoint.at(Instant.EPOCH, later, null));
+
+        RestorePoint.at(time, later, null).restoreTo(store(N3), false, GAP);
+        try (ThreeBrokers restored = restore(RestorePoint.at(time, later, base), "sync", GAP)) {
+            assertTrue(Collections.min(send(restored).keySet()) > GAP);
+            assertHoldsExactlyTheExpected(restored);
+        }
+    }
+
+    private Map<Long, String> send(ThreeBrokers brokers) {
+        Map<Long, String> sent =
+                new GroupOperator(brokers).send(TOPIC, "after " + expected.size(), 5);
+        expected.putAll(sent);
+        return sent;
+    }
+
+    private Backup backUp(ThreeBrokers brokers, String name) {
+        NodeId slave = brokers.awaitSettled().equals(N3) ? ThreeBrokers.NODES.getFirst() : N3;
+        brokers.broker(slave)
+                .maintenance()
+                .backup(directory.resolve(name), null, (bytes, total) -> {});
+        return Backup.in(directory.resolve(name)).getFirst();
+    }
+
+    private Path store(NodeId node) {
+        return directory.resolve("new").resolve(node.value()).resolve(ThreeBrokers.GROUP.value());
+    }
+
+    private ThreeBrokers restore(RestorePoint point, String strategy, long gap) {
+        ThreeBrokers.NODES.stream()
+                .map(this::store)
+                .filter(Files::notExists)
+                .forEach(store -> point.restoreTo(store, false, gap));
+        return new ThreeBrokers(
+                directory.resolve("new"),
+                transport ->
+                        switch (strategy) {
+                            case "raft" -> ReplicatedBrokersTest.raft(transport);
+                            case "async" -> new AsyncStrategy();
+                            default -> new SyncStrategy();
+                        });
+    }
+
+    private static String digest(ThreeBrokers brokers) throws Exception {
+        try (RawClient client = new RawClient(brokers.broker(N3).endpoint())) {
+            return client.stateDigest();
+        }
+    }
+
+    private void assertHoldsExactlyTheExpected(ThreeBrokers brokers) throws Exception {
+        brokers.awaitEqual();
+        for (NodeId node : ThreeBrokers.NODES) {
+            try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
+                assertEquals(expected, client.read(TOPIC, 0), node.value());
+            }
+        }
+    }
+}
