@@ -87,6 +87,11 @@ final class NameServerRequests {
     }
 
     private void route(RemotingChannel channel, RemotingCommand request) throws Exception {
+        if (routes.isIsolated()) {
+            // A RocketMQ client keeps its name server for as long as the connection lives.
+            channel.close();
+            return;
+        }
         String zone =
                 zones.of(
                         request.optionalText(RouteRequestHeader.ZONE_NAME),

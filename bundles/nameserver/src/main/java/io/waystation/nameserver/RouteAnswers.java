@@ -240,4 +240,9 @@ final class RouteAnswers {
         int all = topic.permissions() & TOLD;
         return permissions.isWiped(group.group().value()) ? all & ~QueueData.PERM_WRITE : all;
     }
+
+    /** Returns whether another site may have taken over without this name server knowing. */
+    boolean isIsolated() {
+        return table.isIsolated();
+    }
 }
