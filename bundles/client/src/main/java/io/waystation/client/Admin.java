@@ -272,7 +272,9 @@ public final class Admin {
 
     private List<TopicStatsTable> topicTables(String topic) {
         List<TopicStatsTable> tables = new ArrayList<>();
-        for (String address : await(core.routes().refresh(topic)).masters().values()) {
+        // Bypasses the route cache, which would keep refreshing every topic that a monitor polls.
+        for (String address :
+                TopicRoute.of(topic, await(core.nameServers().route(topic))).masters().values()) {
             tables.add(
                     ask(
                             address,

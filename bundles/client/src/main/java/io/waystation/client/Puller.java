@@ -73,6 +73,33 @@ public final class Puller {
         return await(calls.offsetAt(queue, epochMs));
     }
 
+    /**
+     * Returns the store time, in epoch milliseconds, of the first message at or after an offset; -1
+     * if there is none or the broker does not support the query (RocketMQ does not).
+     */
+    public long storeTimeFrom(MessageQueue queue, long offset) {
+        return await(calls.storeTimeFrom(queue, offset));
+    }
+
+    /**
+     * Counts the stored messages from offset {@code from}, inclusive, to {@code to}, exclusive.
+     * Expired messages and offset gaps do not count.
+     */
+    public long count(MessageQueue queue, long from, long to) {
+        if (from >= to) {
+            return 0;
+        }
+        long start = Math.max(from, minOffset(queue));
+        long end = Math.min(to, maxOffset(queue));
+        if (start >= end) {
+            return 0;
+        }
+        return end
+                - start
+                - await(calls.missingFrom(queue, start))
+                + await(calls.missingFrom(queue, end));
+    }
+
     private <T> T await(CompletableFuture<T> future) {
         return Failures.await(future, core.options().awaitMs());
     }

@@ -9,6 +9,7 @@ import io.waystation.wire.body.SubscriptionData;
 
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** What is asked of one queue's broker. Any thread, nothing blocks. */
 final class QueueCalls {
@@ -89,7 +90,35 @@ final class QueueCalls {
                 request(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, queue).add("timestamp", epochMs));
     }
 
+    /** The store time of the first message at or after an offset; -1 if none or unsupported. */
+    CompletableFuture<Long> storeTimeFrom(MessageQueue queue, long offset) {
+        return number(
+                queue,
+                earliestFrom(queue, offset),
+                response ->
+                        response.optionalLong("missing", -1) < 0
+                                ? -1
+                                : response.requiredLong("timestamp"));
+    }
+
+    /** How many offsets from this one to the end of the queue have expired or lie in a gap. */
+    CompletableFuture<Long> missingFrom(MessageQueue queue, long offset) {
+        return number(
+                queue,
+                earliestFrom(queue, offset),
+                response -> response.optionalLong("missing", 0));
+    }
+
+    private RemotingCommand earliestFrom(MessageQueue queue, long offset) {
+        return request(RequestCode.GET_EARLIEST_MSG_STORETIME, queue).add("fromOffset", offset);
+    }
+
     private CompletableFuture<Long> offset(MessageQueue queue, RemotingCommand request) {
+        return number(queue, request, response -> response.requiredLong("offset"));
+    }
+
+    private CompletableFuture<Long> number(
+            MessageQueue queue, RemotingCommand request, Function<RemotingCommand, Long> read) {
         return reader(queue)
                 .thenCompose(
                         address ->
@@ -98,7 +127,7 @@ final class QueueCalls {
                                                 address,
                                                 request,
                                                 core.options().callTimeoutMs(),
-                                                answer -> answer.requiredLong("offset")));
+                                                read));
     }
 
     /** The offset of the group's next message there, if it has one. */

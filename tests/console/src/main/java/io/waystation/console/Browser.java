@@ -50,7 +50,7 @@ final class Browser implements AutoCloseable {
             """
             window.told = [];
             new MutationObserver(() =>
-                document.querySelectorAll('vaadin-notification-card').forEach(card => {
+                document.querySelectorAll('vaadin-notification-card, .form-problem').forEach(card => {
                   const text = card.textContent.trim();
                   if (text && !window.told.includes(text)) window.told.push(text);
                 })).observe(document, {childList: true, subtree: true, characterData: true});
@@ -250,10 +250,19 @@ final class Browser implements AutoCloseable {
                                 .findFirst()
                                 .map(
                                         cell -> {
-                                            cell.click();
+                                            select(cell);
                                             return true;
                                         })
                                 .orElse(null));
+    }
+
+    /** Selects the cell's row without following a link in the cell. */
+    private void select(WebElement cell) {
+        if (cell.findElements(By.tagName("a")).isEmpty()) {
+            cell.click();
+        } else {
+            script("arguments[0].click()", cell);
+        }
     }
 
     /** The whole number that an element holds. */

@@ -10,7 +10,7 @@ import io.waystation.system.server.Locations;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.net.URISyntaxException;
@@ -34,12 +34,11 @@ import java.util.stream.Stream;
 
 /** What can be done in the console, and which test has done it. */
 final class ActionTableTest {
-    private static final Path DOCUMENT = Locations.root().resolve("docs/console.md");
+    private static final Path DOCUMENT = Locations.root().resolve("tests/console/actions.md");
     private static final Path VIEWS =
             Locations.root().resolve("webapp/src/main/java/io/waystation/webapp");
     private static final Path TEXTS =
-            Locations.root()
-                    .resolve("webapp/src/main/resources/io/waystation/webapp/texts.properties");
+            Locations.root().resolve("webapp/src/main/resources/io/waystation/webapp/texts");
 
     private static final String HEADER =
             """
@@ -161,8 +160,11 @@ final class ActionTableTest {
     /** By title, with the actions that its code names. */
     private static Map<String, Set<Offer>> views() throws IOException {
         Properties texts = new Properties();
-        try (Reader reader = Files.newBufferedReader(TEXTS)) {
-            texts.load(reader);
+        try (Stream<Path> bundles = Files.list(TEXTS)) {
+            for (Path bundle :
+                    bundles.filter(file -> !file.toString().contains("_zh_CN")).toList()) {
+                texts.load(new StringReader(Files.readString(bundle)));
+            }
         }
         Map<String, Set<Offer>> views = new TreeMap<>();
         try (Stream<Path> files = Files.walk(VIEWS).filter(Files::isRegularFile)) {

@@ -124,7 +124,7 @@ final class ClientUsersTest {
         browser.click("#confirm");
         browser.seeTold("The last client user stays while access control is on");
         browser.click("#switch-access-control");
-        browser.seeText("#preview", "whoever reaches the ports");
+        browser.seeText("#preview", "Anyone who can reach");
         browser.click("#submit");
         browser.seeText("#access-control", "Access control is off");
         browser.clickCell("#client-users", "shop");

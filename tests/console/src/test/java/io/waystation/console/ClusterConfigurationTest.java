@@ -159,8 +159,8 @@ final class ClusterConfigurationTest {
             view = "Nodes",
             value = {"REMOVE_VOTER", "ADD_VOTER"})
     void takesTheVoteFromANodeAndGivesItBack() {
-        awaitVoter(false, "remove-voter", "Then n1, n2 vote");
-        awaitVoter(true, "add-voter", "Then n1, n2, n3 vote");
+        awaitVoter(false, "remove-voter", "The voters will be n1, n2.");
+        awaitVoter(true, "add-voter", "The voters will be n1, n2, n3.");
     }
 
     /** Again when it did not come about, which a busy machine can cause. */

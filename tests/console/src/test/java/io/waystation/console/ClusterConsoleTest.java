@@ -99,7 +99,7 @@ final class ClusterConsoleTest {
             }
             assertNotEquals(before, after);
             browser.go("/broker-groups");
-            browser.seeText("#history", "Handed over");
+            browser.seeText("#history", "Planned handover");
             browser.picture("history");
             browser.go("/");
             browser.seeText(chip + before, "slave");
@@ -123,7 +123,7 @@ final class ClusterConsoleTest {
                     String unused = seeMaster("#state-");
                     browser.picture("broker-groups");
                     browser.click("#hand-over");
-                    if (!isForetold("has all that was acknowledged")) {
+                    if (!isForetold("No acknowledged message is lost")) {
                         return false;
                     }
                     browser.picture("hand-over");
@@ -180,10 +180,10 @@ final class ClusterConsoleTest {
     void drainsANodeAndLetsItBeMasterAgain() {
         String node = cluster.master();
         String state = "#state-" + node;
-        awaitDrained(node, true, "drain", "is master of nothing until");
+        awaitDrained(node, true, "drain", "cannot be a master until");
         browser.seeText(state, "drained");
         browser.until("another master", () -> !cluster.master().equals(node));
-        awaitDrained(node, false, "undrain", "may be master again");
+        awaitDrained(node, false, "undrain", "eligible as a master again");
         browser.seeTextGone(state, "drained");
     }
 
@@ -221,8 +221,8 @@ final class ClusterConsoleTest {
                 () -> {
                     browser.go("/nodes");
                     browser.click("#state-" + node);
-                    carryOut("restart", node + " hands over what it is master of");
-                    return browser.told().contains(node + " restarts.");
+                    carryOut("restart", node + " hands over its masters");
+                    return browser.told().contains(node + " is restarting.");
                 });
         browser.until("another life of " + node, () -> startedMs(node) > before);
         cluster.nodes().awaitInSync(ConsoleCluster.LIMIT);
@@ -304,7 +304,7 @@ final class ClusterConsoleTest {
     @Order(6)
     @CarriesOut(view = "Broker groups", value = "REMOVE_REPLICA")
     void takesTheReplicaOfANode() {
-        awaitMember(false, "remove-replica", SPARE + " hands over first");
+        awaitMember(false, "remove-replica", SPARE + " hands over if it is the master");
         browser.seeText("#broker-groups", "2/2");
         Path aside = cluster.home(SPARE).resolve("data/groups/" + group + ".removed-1");
         browser.until("its data put aside", () -> Files.isDirectory(aside));
@@ -404,7 +404,7 @@ final class ClusterConsoleTest {
     @Order(9)
     @CarriesOut(view = "Broker groups", value = "ADD_REPLICA")
     void givesTheNodeAReplicaAgain() {
-        awaitMember(true, "add-replica", SPARE + " begins with an empty replica");
+        awaitMember(true, "add-replica", SPARE + " starts with an empty replica");
         browser.seeText("#broker-groups", "3/3");
         browser.seeText("#state-" + SPARE, "slave");
         browser.picture("replica-added");
@@ -417,10 +417,10 @@ final class ClusterConsoleTest {
         victim = cluster.master().equals("n2") ? "n3" : "n2";
         browser.go("/nodes");
         browser.seeText("#state-" + victim, "up");
-        browser.seeText("#nodes", "leads");
+        browser.seeText("#nodes", "leader");
         browser.picture("nodes");
         cluster.nodes().kill(victim);
-        browser.seeText("#state-" + victim, "does not answer");
+        browser.seeText("#state-" + victim, "unreachable");
     }
 
     /** It still is. */
@@ -433,7 +433,7 @@ final class ClusterConsoleTest {
             value = {"SEE_SETTINGS", "CHANGE_SETTINGS", "TEST_NOTIFICATION"})
     void tellsByAlarmAndWebHookWhichNodeIsGone() throws IOException {
         browser.go("/");
-        browser.seeText("#alarms", "does not answer");
+        browser.seeText("#alarms", "unreachable");
         browser.picture("alarms");
         Queue<String> told = new ConcurrentLinkedQueue<>();
         HttpServer hook =
@@ -452,7 +452,7 @@ final class ClusterConsoleTest {
             browser.click("#save");
             browser.seeTold("Saved for all nodes.");
             browser.click("#test-notification");
-            browser.seeTold("It was taken.");
+            browser.seeTold("Test notification sent.");
             browser.picture("settings");
             browser.until(
                     "the alarm",

@@ -76,7 +76,7 @@ final class ConsoleTest {
                 "nobody can sign in yet");
         ConsoleNode.fillSetup(browser, "not-the-code");
         browser.click("#submit");
-        browser.seeText("#problem", "not the code");
+        browser.seeText("#problem", "setup code is incorrect");
 
         ConsoleNode.fillSetup(browser, node.setupCode());
         String before = browser.cookie("waystation-session");
@@ -209,7 +209,7 @@ final class ConsoleTest {
         browser.seeText("#audit", "vera");
         browser.seeTextGone("#audit", "CHANGE_ROLE");
         browser.click("#check-chain");
-        browser.seeTold("The chain holds");
+        browser.seeTold("Integrity verified");
         browser.picture("audit");
         String csv = browser.download("#export-csv");
         assertTrue(csv.startsWith("number,at,who,"), csv);
@@ -222,7 +222,7 @@ final class ConsoleTest {
     @Test
     @Order(7)
     @CarriesOut(
-            view = "Log of this node",
+            view = "Node log",
             value = {"SEE_LOG", "EXPORT_LOG", "SEE_THREADS"})
     void showsTheLogAsItIsWrittenAndWhatThreadsDo() throws Exception {
         browser.go("/log");
@@ -319,13 +319,13 @@ final class ConsoleTest {
         browser.type("#again", NEW_PASSWORD);
         browser.picture("account");
         browser.click("#change-password");
-        browser.seeTold("The password is changed");
+        browser.seeTold("Password changed");
         assertEquals(401, earlier.call("GET", "/topics", ""), "a session of the old password");
         assertEquals(401, earlier.signIn(ConsoleNode.ADMINISTRATOR, ConsoleNode.PASSWORD));
         assertEquals(200, earlier.signIn(ConsoleNode.ADMINISTRATOR, NEW_PASSWORD));
 
         browser.go("/sessions");
-        browser.seeText("#sessions", "admin (this one)");
+        browser.seeText("#sessions", "admin (this session)");
         browser.picture("sessions");
         browser.clickCell("#sessions", "vera");
         browser.click("#end-session");
@@ -352,13 +352,13 @@ final class ConsoleTest {
     void speaksChineseAndShowsDarkColours() {
         browser.go("/audit");
         browser.choose("#language", "中文");
-        browser.seeText("#check-chain", "校验链条");
+        browser.seeText("#check-chain", "校验完整性");
         browser.click("#colours");
         browser.go("/");
         browser.seeText("#broker-groups", "正常");
         browser.picture("overview-zh-dark");
         browser.choose("#language", "English");
-        browser.seeText("#broker-groups", "answers");
+        browser.seeText("#broker-groups", "available");
     }
 
     @Test
@@ -387,7 +387,7 @@ final class ConsoleTest {
 
             browser.go("/broker-groups");
             browser.click("#add-replica");
-            browser.seeText("#preview", JOINING + " begins with an empty replica");
+            browser.seeText("#preview", JOINING + " starts with an empty replica");
             browser.click("#submit");
             browser.until("two replicas in sync", () -> isCopied(joining));
         }
@@ -407,11 +407,11 @@ final class ConsoleTest {
         browser.picture("login");
         for (int i = 0; i < 5; i++) {
             signIn("wrong password " + i);
-            browser.seeText("#problem", "Name or password is wrong");
+            browser.seeText("#problem", "name or password is incorrect");
             browser.seeEmpty("#password");
         }
         signIn(NEW_PASSWORD);
-        browser.seeText("#problem", "Too many wrong passwords");
+        browser.seeText("#problem", "Too many failed sign-in attempts");
         browser.go("/topics");
         browser.seePath("/login");
     }

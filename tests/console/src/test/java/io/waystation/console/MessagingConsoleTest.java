@@ -253,7 +253,7 @@ final class MessagingConsoleTest {
     void overviewIsPushedWhatHappens() {
         browser.go("/");
         browser.seeText("#group-count", "1");
-        browser.seeText("#broker-groups", "answers");
+        browser.seeText("#broker-groups", "available");
         long before = browser.number("#stored");
         try (RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer())) {
             client.producer("console-test").send(Outgoing.of(TOPIC, "counted"));

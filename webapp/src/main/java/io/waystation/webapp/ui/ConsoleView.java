@@ -7,10 +7,13 @@ import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.confirmdialog.ConfirmDialog;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.H2;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.notification.Notification;
 import com.vaadin.flow.component.orderedlayout.FlexComponent;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.data.value.ValueChangeMode;
 import com.vaadin.flow.router.BeforeEnterEvent;
 import com.vaadin.flow.router.BeforeEnterObserver;
 import com.vaadin.flow.router.HasDynamicTitle;
@@ -22,11 +25,9 @@ import io.waystation.management.service.Operator;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/**
- * What views have in common: a title, a bar of buttons that the operator may press, and how a no is
- * told.
- */
+/** The base of all pages: a title, a bar of actions, a row filter and error reporting. */
 public abstract class ConsoleView extends VerticalLayout
         implements BeforeEnterObserver, HasDynamicTitle {
 
@@ -39,16 +40,46 @@ public abstract class ConsoleView extends VerticalLayout
 
     private final String titleKey;
     private final HorizontalLayout bar = new HorizontalLayout();
+    private final H2 title = new H2();
+    private final TextField filter = new TextField();
 
     public ConsoleView(String titleKey) {
         this.titleKey = titleKey;
         setSizeFull();
+        addClassName("view");
         bar.setAlignItems(FlexComponent.Alignment.BASELINE);
         bar.setWidthFull();
         bar.addClassName("bar");
-        H2 title = new H2(getTranslation(titleKey));
+        title.setText(getTranslation(titleKey));
         bar.addAndExpand(title);
         add(bar);
+        addAttachListener(event -> addFilter());
+    }
+
+    private void addFilter() {
+        if (filter.getParent().isPresent() || grids(this).findAny().isEmpty()) {
+            return;
+        }
+        filter.setId("filter");
+        filter.setPlaceholder(getTranslation("filter.rows"));
+        filter.setAriaLabel(getTranslation("filter.rows"));
+        filter.setPrefixComponent(VaadinIcon.SEARCH.create());
+        filter.setClearButtonVisible(true);
+        filter.setValueChangeMode(ValueChangeMode.LAZY);
+        filter.addValueChangeListener(
+                event -> grids(this).forEach(grid -> grid.filter(event.getValue())));
+        bar.addComponentAtIndex(1, filter);
+    }
+
+    private static Stream<DataGrid<?>> grids(Component parent) {
+        return parent instanceof DataGrid<?> grid
+                ? Stream.of(grid)
+                : parent.getChildren().flatMap(ConsoleView::grids);
+    }
+
+    /** Appends the name of the displayed object to the title. */
+    final void setSubject(String name) {
+        title.setText(getTranslation(titleKey) + " " + name);
     }
 
     /** Shows what is there now; called when the view is opened and after each change. */
@@ -88,8 +119,12 @@ public abstract class ConsoleView extends VerticalLayout
         return button;
     }
 
-    /** Runs it, and tells what keeps it from being done. */
+    /** Runs an operation; if it fails, shows an error notification and returns false. */
     public final boolean attempt(Runnable work) {
+        return attempt(work, error -> notification(error).addThemeName("error"));
+    }
+
+    final boolean attempt(Runnable work, Consumer<String> onError) {
         try {
             work.run();
             return true;
@@ -97,7 +132,7 @@ public abstract class ConsoleView extends VerticalLayout
             if (e.reason() == ManagementException.Reason.NOT_SIGNED_IN) {
                 CurrentUser.end();
             } else {
-                tell(ErrorMessages.text(this, e));
+                onError.accept(ErrorMessages.text(this, e));
             }
             return false;
         }
@@ -149,8 +184,11 @@ public abstract class ConsoleView extends VerticalLayout
     }
 
     public final void tell(String text) {
-        Notification told = Notification.show(text, TOLD_MS, Notification.Position.BOTTOM_CENTER);
-        told.addClassName("told");
+        notification(text).addThemeName("contrast");
+    }
+
+    private static Notification notification(String text) {
+        return Notification.show(text, TOLD_MS, Notification.Position.BOTTOM_CENTER);
     }
 
     /** Asks before something is done that cannot be undone. */
@@ -168,7 +206,7 @@ public abstract class ConsoleView extends VerticalLayout
     }
 
     @Override
-    public final void beforeEnter(BeforeEnterEvent event) {
+    public void beforeEnter(BeforeEnterEvent event) {
         if (CurrentUser.ifAny() != null) {
             attempt(this::refresh);
         }
@@ -176,6 +214,6 @@ public abstract class ConsoleView extends VerticalLayout
 
     @Override
     public final String getPageTitle() {
-        return getTranslation(titleKey) + " – Waystation";
+        return title.getText() + " – Waystation";
     }
 }

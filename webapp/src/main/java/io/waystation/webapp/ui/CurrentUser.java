@@ -11,7 +11,6 @@ import com.vaadin.flow.server.VaadinSession;
 
 import io.waystation.management.service.Management;
 import io.waystation.management.service.Operator;
-import io.waystation.webapp.ConsoleServer;
 
 import jakarta.servlet.http.Cookie;
 
@@ -35,7 +34,7 @@ public final class CurrentUser {
     }
 
     private static Management management(VaadinServlet servlet) {
-        return (Management) servlet.getServletContext().getAttribute(ConsoleServer.MANAGEMENT);
+        return (Management) servlet.getServletContext().getAttribute(Management.class.getName());
     }
 
     public static @Nullable Operator ifAny() {

@@ -1,19 +1,31 @@
 package io.waystation.webapp.ui;
 
 import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.HasValidation;
+import com.vaadin.flow.component.HasValue;
 import com.vaadin.flow.component.Key;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.dialog.Dialog;
+import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.orderedlayout.FlexComponent;
 import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+import com.vaadin.flow.component.textfield.IntegerField;
+import com.vaadin.flow.component.textfield.TextArea;
 
-/** A dialog with fields; it stays open while what was asked for is refused. */
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** A dialog with input fields. It stays open and shows the error if the request is rejected. */
 public final class Form {
-
     private final ConsoleView view;
     private final Dialog dialog = new Dialog();
     private final VerticalLayout fields = new VerticalLayout();
+    private final Div problem = new Div();
+    private final List<Check> checks = new ArrayList<>();
+
+    private record Check(HasValidation field, BooleanSupplier isValid, String message) {}
 
     public Form(ConsoleView view, String title) {
         this.view = view;
@@ -21,7 +33,9 @@ public final class Form {
         dialog.addClassName("form");
         fields.setPadding(false);
         fields.setAlignItems(FlexComponent.Alignment.STRETCH);
-        dialog.add(fields);
+        problem.addClassName("form-problem");
+        problem.getElement().setAttribute("role", "alert");
+        dialog.add(fields, problem);
     }
 
     public Form with(Component... components) {
@@ -29,28 +43,63 @@ public final class Form {
         return this;
     }
 
-    /** For longer texts. */
+    /** Widens the dialog for tables and long texts. */
     public Form wide() {
         dialog.setWidth("44rem");
         return this;
     }
 
-    /** Opens it; {@code work} is done when it is sent off. */
+    /** Adds a check that runs on submit. A field shows the message of its first failed check. */
+    public Form check(
+            HasValidation field, BooleanSupplier isValid, String messageKey, Object... arguments) {
+        checks.add(new Check(field, isValid, view.getTranslation(messageKey, arguments)));
+        return this;
+    }
+
+    public <F extends HasValidation & HasValue<?, ?>> Form require(F field) {
+        return check(field, () -> !field.isEmpty(), "field.required");
+    }
+
+    /** Requires a value between the inclusive limits. */
+    public Form requireRange(IntegerField field, int min, int max) {
+        return check(
+                field,
+                () -> !field.isEmpty() && field.getValue() >= min && field.getValue() <= max,
+                "field.range",
+                min,
+                max);
+    }
+
+    /** Opens the dialog; {@code work} runs when it is submitted with valid input. */
     public void open(String submitKey, Runnable work) {
-        Button submit =
-                new Button(
-                        view.getTranslation(submitKey),
-                        event -> {
-                            if (view.attempt(work)) {
-                                dialog.close();
-                                view.attempt(view::refresh);
-                            }
-                        });
+        Button submit = new Button(view.getTranslation(submitKey), event -> submit(work));
         submit.setId("submit");
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
-        submit.addClickShortcut(Key.ENTER).listenOn(dialog);
+        // In a text area, Enter starts a new line.
+        if (fields.getChildren().noneMatch(TextArea.class::isInstance)) {
+            submit.addClickShortcut(Key.ENTER).listenOn(dialog);
+        }
         Button cancel = new Button(view.getTranslation("button.cancel"), event -> dialog.close());
         dialog.getFooter().add(cancel, submit);
         dialog.open();
+    }
+
+    private void submit(Runnable work) {
+        problem.setText("");
+        if (validate() && view.attempt(work, problem::setText)) {
+            dialog.close();
+            view.attempt(view::refresh);
+        }
+    }
+
+    private boolean validate() {
+        checks.forEach(check -> check.field.setInvalid(false));
+        for (Check check : checks) {
+            if (!check.field.isInvalid() && !check.isValid.getAsBoolean()) {
+                check.field.setErrorMessage(check.message);
+                check.field.setInvalid(true);
+            }
+        }
+        return checks.stream().noneMatch(check -> check.field.isInvalid());
     }
 }

@@ -5,48 +5,24 @@ import com.vaadin.flow.component.applayout.AppLayout;
 import com.vaadin.flow.component.applayout.DrawerToggle;
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.button.ButtonVariant;
+import com.vaadin.flow.component.html.Anchor;
+import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.orderedlayout.FlexComponent;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 import com.vaadin.flow.component.page.ColorScheme;
 import com.vaadin.flow.component.select.Select;
-import com.vaadin.flow.component.sidenav.SideNav;
-import com.vaadin.flow.component.sidenav.SideNavItem;
 import com.vaadin.flow.router.BeforeEnterEvent;
 import com.vaadin.flow.router.BeforeEnterObserver;
-import com.vaadin.flow.router.RouterLink;
 import com.vaadin.flow.server.VaadinSession;
 
-import io.waystation.management.auth.Users;
-import io.waystation.management.metrics.Diagnostics;
+import io.waystation.management.service.Management;
 import io.waystation.management.service.Operator;
-import io.waystation.webapp.ui.cluster.BrokerGroupsView;
-import io.waystation.webapp.ui.cluster.ConfigurationView;
-import io.waystation.webapp.ui.cluster.NodesView;
-import io.waystation.webapp.ui.cluster.PluginsView;
-import io.waystation.webapp.ui.cluster.ZonesView;
-import io.waystation.webapp.ui.data.BackupsView;
-import io.waystation.webapp.ui.data.QuarantineView;
-import io.waystation.webapp.ui.jms.JmsView;
-import io.waystation.webapp.ui.messaging.GroupsView;
-import io.waystation.webapp.ui.messaging.MessagesView;
-import io.waystation.webapp.ui.messaging.TopicsView;
-import io.waystation.webapp.ui.monitoring.ChartsView;
-import io.waystation.webapp.ui.monitoring.LogView;
-import io.waystation.webapp.ui.monitoring.OverviewView;
-import io.waystation.webapp.ui.monitoring.SettingsView;
-import io.waystation.webapp.ui.security.AccountView;
-import io.waystation.webapp.ui.security.ApiTokensView;
-import io.waystation.webapp.ui.security.AuditView;
-import io.waystation.webapp.ui.security.ClientUsersView;
-import io.waystation.webapp.ui.security.SessionsView;
-import io.waystation.webapp.ui.security.UsersView;
-import io.waystation.webapp.ui.setup.LoginView;
-import io.waystation.webapp.ui.site.SitesView;
 
 import java.util.Locale;
 
-/** Frame of all views; lets in only who is signed in. */
+/** The menu and header around every view. Redirects anonymous users to the sign-in page. */
 public final class MainLayout extends AppLayout implements BeforeEnterObserver {
 
     private static final long serialVersionUID = 1;
@@ -56,49 +32,28 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
         if (operator == null) {
             return;
         }
-        Span title = new Span("Waystation");
-        title.addClassName("brand");
-        Span node = new Span(CurrentUser.management().nodeId());
+        setPrimarySection(Section.DRAWER);
+        Div brand = new Div(VaadinIcon.ROAD_BRANCH.create(), new Span("Waystation"));
+        brand.addClassName("brand");
+        addToDrawer(brand, new NavigationMenu(operator.role()));
+
+        Management management = CurrentUser.management();
+        Span node = new Span(management.clusterName() + " / " + management.nodeId());
         node.addClassName("node");
         HorizontalLayout right =
-                new HorizontalLayout(language(), colours(), account(operator), signOut());
+                new HorizontalLayout(
+                        timeZone(), language(), colours(), account(operator), signOut());
         right.setAlignItems(FlexComponent.Alignment.CENTER);
         right.addClassName("right");
-        addToNavbar(new DrawerToggle(), title, node, right);
-        addToDrawer(views(operator));
+        addToNavbar(new DrawerToggle(), node, right);
     }
 
-    private SideNav views(Operator operator) {
-        SideNav views = new SideNav();
-        views.addItem(new SideNavItem(getTranslation("overview.title"), OverviewView.class));
-        views.addItem(new SideNavItem(getTranslation("charts.title"), ChartsView.class));
-        views.addItem(
-                new SideNavItem(getTranslation("brokerGroups.title"), BrokerGroupsView.class));
-        views.addItem(new SideNavItem(getTranslation("nodes.title"), NodesView.class));
-        views.addItem(new SideNavItem(getTranslation("zones.title"), ZonesView.class));
-        views.addItem(new SideNavItem(getTranslation("sites.title"), SitesView.class));
-        if (operator.may(Diagnostics.SEE_LOG)) {
-            views.addItem(new SideNavItem(getTranslation("log.title"), LogView.class));
-        }
-        views.addItem(
-                new SideNavItem(getTranslation("configuration.title"), ConfigurationView.class));
-        views.addItem(new SideNavItem(getTranslation("backups.title"), BackupsView.class));
-        views.addItem(new SideNavItem(getTranslation("quarantine.title"), QuarantineView.class));
-        views.addItem(new SideNavItem(getTranslation("topics.title"), TopicsView.class));
-        views.addItem(new SideNavItem(getTranslation("groups.title"), GroupsView.class));
-        views.addItem(new SideNavItem(getTranslation("messages.title"), MessagesView.class));
-        views.addItem(new SideNavItem(getTranslation("jms.title"), JmsView.class));
-        views.addItem(new SideNavItem(getTranslation("plugins.title"), PluginsView.class));
-        if (operator.may(Users.SEE_USERS)) {
-            views.addItem(new SideNavItem(getTranslation("users.title"), UsersView.class));
-            views.addItem(
-                    new SideNavItem(getTranslation("clientUsers.title"), ClientUsersView.class));
-            views.addItem(new SideNavItem(getTranslation("sessions.title"), SessionsView.class));
-            views.addItem(new SideNavItem(getTranslation("tokens.title"), ApiTokensView.class));
-            views.addItem(new SideNavItem(getTranslation("audit.title"), AuditView.class));
-            views.addItem(new SideNavItem(getTranslation("settings.title"), SettingsView.class));
-        }
-        return views;
+    private Span timeZone() {
+        Span zone = new Span(getTranslation("layout.times", Formats.zone().getId()));
+        zone.setId("time-zone");
+        zone.addClassName("label");
+        zone.setTitle(getTranslation("layout.timeZone"));
+        return zone;
     }
 
     private Select<Locale> language() {
@@ -117,7 +72,8 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
     }
 
     private Button colours() {
-        Button button = new Button(getTranslation("layout.colours"));
+        Button button = new Button(VaadinIcon.ADJUST.create());
+        button.setAriaLabel(getTranslation("layout.colours"));
         button.setId("colours");
         button.addThemeVariants(ButtonVariant.LUMO_TERTIARY);
         button.addClickListener(
@@ -133,8 +89,8 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
         return button;
     }
 
-    private RouterLink account(Operator operator) {
-        RouterLink link = new RouterLink(operator.name(), AccountView.class);
+    private Anchor account(Operator operator) {
+        Anchor link = new Anchor(Links.ACCOUNT, operator.name());
         link.setId("account");
         return link;
     }
@@ -149,7 +105,7 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
     @Override
     public void beforeEnter(BeforeEnterEvent event) {
         if (CurrentUser.ifAny() == null) {
-            event.forwardTo(LoginView.class);
+            event.forwardTo(Links.LOGIN);
             return;
         }
         ColorScheme.Value chosen = VaadinSession.getCurrent().getAttribute(ColorScheme.Value.class);

@@ -2,19 +2,63 @@ package io.waystation.webapp.ui;
 
 import com.vaadin.flow.i18n.I18NProvider;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.text.MessageFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.MissingResourceException;
-import java.util.ResourceBundle;
+import java.util.Objects;
+import java.util.Properties;
 
-/** The console's texts, in each of its languages. */
+/**
+ * The console's texts: one bundle per feature and language, with globally unique keys. Thread-safe.
+ */
 public final class Texts implements I18NProvider {
-
     private static final long serialVersionUID = 1;
 
-    private static final String BUNDLE = "io.waystation.webapp.texts";
     static final List<Locale> LANGUAGES = List.of(Locale.ENGLISH, Locale.SIMPLIFIED_CHINESE);
+
+    static final List<String> BUNDLES =
+            List.of(
+                    "alarms",
+                    "backups",
+                    "broker-groups",
+                    "common",
+                    "configuration",
+                    "jms",
+                    "messaging",
+                    "monitoring",
+                    "nodes",
+                    "plugins",
+                    "quarantine",
+                    "security",
+                    "settings",
+                    "setup",
+                    "sites",
+                    "zones");
+
+    private static final Properties ENGLISH = loadAll("");
+    private static final Properties CHINESE = loadAll("_zh_CN");
+
+    private static Properties loadAll(String suffix) {
+        Properties all = new Properties();
+        BUNDLES.forEach(bundle -> all.putAll(load(bundle + suffix)));
+        return all;
+    }
+
+    static Properties load(String bundle) {
+        String path = "/io/waystation/webapp/texts/" + bundle + ".properties";
+        try (InputStream in = Objects.requireNonNull(Texts.class.getResourceAsStream(path), path)) {
+            Properties texts = new Properties();
+            texts.load(new InputStreamReader(in, StandardCharsets.UTF_8));
+            return texts;
+        } catch (IOException e) {
+            throw new UncheckedIOException("Failed to read " + path, e);
+        }
+    }
 
     @Override
     public List<Locale> getProvidedLocales() {
@@ -23,27 +67,22 @@ public final class Texts implements I18NProvider {
 
     @Override
     public String getTranslation(String key, Locale locale, Object... values) {
-        try {
-            String pattern =
-                    ResourceBundle.getBundle(
-                                    BUNDLE,
-                                    chinese(locale) ? Locale.SIMPLIFIED_CHINESE : Locale.ROOT,
-                                    Texts.class.getClassLoader(),
-                                    ResourceBundle.Control.getNoFallbackControl(
-                                            ResourceBundle.Control.FORMAT_PROPERTIES))
-                            .getString(key);
-            return values.length == 0 ? pattern : new MessageFormat(pattern, locale).format(values);
-        } catch (MissingResourceException e) {
+        String pattern = (isChinese(locale) ? CHINESE : ENGLISH).getProperty(key);
+        if (pattern == null) {
             return "!" + key;
         }
+        // Apostrophes in the bundles are plain text, not MessageFormat quotes.
+        return values.length == 0
+                ? pattern
+                : new MessageFormat(pattern.replace("'", "''"), locale).format(values);
     }
 
-    /** The one of the console's languages that comes nearest. */
+    /** Returns the supported language that best matches a locale. */
     static Locale closest(Locale locale) {
-        return chinese(locale) ? Locale.SIMPLIFIED_CHINESE : Locale.ENGLISH;
+        return isChinese(locale) ? Locale.SIMPLIFIED_CHINESE : Locale.ENGLISH;
     }
 
-    private static boolean chinese(Locale locale) {
+    private static boolean isChinese(Locale locale) {
         return locale.getLanguage().equals(Locale.CHINESE.getLanguage());
     }
 }

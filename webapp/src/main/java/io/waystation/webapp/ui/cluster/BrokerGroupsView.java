@@ -1,9 +1,8 @@
 package io.waystation.webapp.ui.cluster;
 
-import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.grid.GridSingleSelectionModel;
 import com.vaadin.flow.component.html.Paragraph;
-import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.router.Route;
 
@@ -14,11 +13,14 @@ import io.waystation.management.cluster.ReplicaChange;
 import io.waystation.management.cluster.RoleChange;
 import io.waystation.management.cluster.UncleanElection;
 import io.waystation.management.connect.BrokerGroup;
-import io.waystation.management.connect.Replica;
 import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
+import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.Rows;
 
 import java.util.ArrayList;
@@ -29,6 +31,11 @@ import java.util.function.UnaryOperator;
 
 /** Broker groups: who is master, who has everything, how far each replica is. */
 @Route(value = "broker-groups", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.CLUSTER,
+        order = 10,
+        icon = VaadinIcon.CLUSTER,
+        title = "brokerGroups.title")
 public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
 
     private static final long serialVersionUID = 1;
@@ -41,9 +48,9 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
     record Seen(List<BrokerGroup> groups, String chosen, List<RoleChange> history) {}
 
     private final Rows<BrokerGroup> groups = new Rows<>(BrokerGroup::name);
-    private final Rows<Replica> replicas = new Rows<>(Replica::node);
-    private final Grid<BrokerGroup> grid = new Grid<>(groups);
-    private final Grid<Replica> replicaGrid = new Grid<>(replicas);
+
+    private final DataGrid<BrokerGroup> grid = new DataGrid<>(groups);
+    private final ReplicaGrid replicas = new ReplicaGrid();
     private final RoleChangeGrid history = new RoleChangeGrid();
 
     /** Whose history is shown. */
@@ -52,7 +59,7 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
     public BrokerGroupsView() {
         super("brokerGroups.title");
         configureGroups();
-        configureReplicas();
+
         action(BrokerGroups.HAND_OVER, "hand-over", () -> withChosen(chosen(), this::chooseMaster));
         action(
                 BrokerGroups.ELECT_UNCLEAN,
@@ -66,15 +73,17 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
                 BrokerGroups.REMOVE_REPLICA,
                 "remove-replica",
                 () -> withChosen(chosen(), this::chooseOldReplica));
-        add(grid, replicaGrid, history);
+        add(
+                grid,
+                new Panel(getTranslation("brokerGroups.replicas"), replicas),
+                new Panel(getTranslation("history.title"), history));
     }
 
     private void configureGroups() {
         grid.setId("broker-groups");
         grid.setAllRowsVisible(true);
-        grid.addColumn(BrokerGroup::name).setHeader(getTranslation("overview.group"));
-        grid.addColumn(group -> orNone(group.master()))
-                .setHeader(getTranslation("overview.master"));
+        grid.link("overview.group", BrokerGroup::name, Links::brokerGroup);
+        grid.link("overview.master", BrokerGroup::master, Links::node);
         grid.addColumn(group -> orNone(group.term()))
                 .setHeader(getTranslation("brokerGroups.term"));
         grid.addColumn(BrokerGroupsView::inSync).setHeader(getTranslation("brokerGroups.inSync"));
@@ -90,30 +99,6 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
         grid.addSelectionListener(event -> showReplicas());
     }
 
-    private void configureReplicas() {
-        replicaGrid.setId("replicas");
-        replicaGrid.setAllRowsVisible(true);
-        replicaGrid.addColumn(Replica::node).setHeader(getTranslation("nodes.node"));
-        replicaGrid.addComponentColumn(this::state).setHeader(getTranslation("overview.state"));
-        replicaGrid.addColumn(this::standing).setHeader(getTranslation("brokerGroups.inSync"));
-        replicaGrid
-                .addColumn(replica -> number(replica.lagBytes()))
-                .setHeader(getTranslation("brokerGroups.lag"));
-        replicaGrid
-                .addColumn(replica -> number(replica.committed()))
-                .setHeader(getTranslation("brokerGroups.committed"));
-        replicaGrid
-                .addColumn(replica -> number(replica.appended()))
-                .setHeader(getTranslation("brokerGroups.appended"));
-        replicaGrid
-                .addColumn(replica -> orNone(replica.zone()))
-                .setHeader(getTranslation("nodes.zone"));
-        replicaGrid
-                .addColumn(replica -> orNone(replica.address()))
-                .setHeader(getTranslation("nodes.address"));
-        widen(replicaGrid);
-    }
-
     private static String inSync(BrokerGroup group) {
         return group.inSync().size()
                 + "/"
@@ -122,31 +107,8 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
                 + String.join(", ", group.inSync());
     }
 
-    private Span state(Replica replica) {
-        Span badge = new Span(getTranslation("replica." + replica.state()));
-        String theme =
-                switch (replica.state()) {
-                    case MASTER -> "badge success";
-                    case SLAVE, LEARNER -> "badge";
-                    case IDLE, STOPPING, STOPPED -> "badge contrast";
-                    case SILENT -> "badge error";
-                };
-        badge.getElement().getThemeList().addAll(List.of(theme.split(" ")));
-        badge.setId("state-" + replica.node());
-        return badge;
-    }
-
-    private String standing(Replica replica) {
-        return getTranslation(
-                replica.inDoubt() ? "brokerGroups.inDoubt" : replica.inSync() ? "yes" : "no");
-    }
-
     private static String orNone(String text) {
         return text.isEmpty() ? "–" : text;
-    }
-
-    private static String number(long value) {
-        return value < 0 ? "–" : Long.toString(value);
     }
 
     private void chooseMaster(BrokerGroup group) {

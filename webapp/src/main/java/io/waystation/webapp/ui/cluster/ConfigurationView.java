@@ -3,6 +3,7 @@ package io.waystation.webapp.ui.cluster;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.TextField;
@@ -14,10 +15,12 @@ import io.waystation.management.config.ConfigurationRevision;
 import io.waystation.management.config.ConfigurationRevision.Difference;
 import io.waystation.management.config.ConfigurationState.Entry;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -26,11 +29,16 @@ import java.util.stream.LongStream;
 
 /** Revisions of the configuration document, what lies between two of them, and the way back. */
 @Route(value = "configuration", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.CLUSTER,
+        order = 40,
+        icon = VaadinIcon.SLIDERS,
+        title = "configuration.title")
 public final class ConfigurationView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
 
-    private final Grid<ConfigurationRevision> history = new Grid<>();
+    private final DataGrid<ConfigurationRevision> history = new DataGrid<>();
     private final Select<Long> from = revision("from");
     private final Select<Long> to = revision("to");
     private final Grid<Difference> difference = differences("difference");
@@ -53,7 +61,7 @@ public final class ConfigurationView extends ConsoleView {
         history.setId("history");
         history.addColumn(ConfigurationRevision::number)
                 .setHeader(getTranslation("configuration.revision"));
-        history.addColumn(revision -> Instant.ofEpochMilli(revision.timeMs()).toString())
+        history.addColumn(revision -> Formats.time(revision.timeMs()))
                 .setHeader(getTranslation("audit.at"));
         history.addColumn(ConfigurationRevision::author).setHeader(getTranslation("audit.who"));
         history.addColumn(revision -> revision.rolledBackTo() < 0 ? "–" : revision.rolledBackTo())

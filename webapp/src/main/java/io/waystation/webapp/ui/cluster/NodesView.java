@@ -1,10 +1,10 @@
 package io.waystation.webapp.ui.cluster;
 
 import com.vaadin.flow.component.UI;
-import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.router.Route;
 
@@ -19,33 +19,40 @@ import io.waystation.management.service.Operator;
 import io.waystation.management.setup.NodeSetup;
 import io.waystation.management.upgrade.Upgrades;
 import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.RestartScreen;
 import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.Status;
 import io.waystation.webapp.ui.setup.SetupWizardView;
 
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Nodes of the cluster, and what each of them does. */
 @Route(value = "nodes", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.CLUSTER,
+        order = 20,
+        icon = VaadinIcon.SERVER,
+        title = "nodes.title")
 public final class NodesView extends LiveView<List<Node>> {
 
     private static final long serialVersionUID = 1;
 
     private final Rows<Node> nodes = new Rows<>(Node::id);
-    private final Grid<Node> grid = new Grid<>(nodes);
+    private final DataGrid<Node> grid = new DataGrid<>(nodes);
 
     public NodesView() {
         super("nodes.title");
         grid.setId("nodes");
-        grid.addColumn(this::name).setHeader(getTranslation("nodes.node"));
-        grid.addComponentColumn(this::state).setHeader(getTranslation("overview.state"));
+        grid.link("nodes.node", Node::id, Links::node);
+        grid.badge("overview.state", this::state);
         grid.addColumn(node -> list(node.mastered())).setHeader(getTranslation("nodes.mastered"));
         grid.addColumn(node -> list(node.hosted())).setHeader(getTranslation("nodes.hosted"));
         grid.addColumn(this::vote).setHeader(getTranslation("nodes.controller"));
@@ -53,7 +60,7 @@ public final class NodesView extends LiveView<List<Node>> {
         grid.addColumn(Node::zone).setHeader(getTranslation("nodes.zone"));
         grid.addColumn(Node::address).setHeader(getTranslation("nodes.address"));
         grid.addColumn(Node::version).setHeader(getTranslation("plugins.version"));
-        grid.addColumn(NodesView::started).setHeader(getTranslation("nodes.started"));
+        grid.time("nodes.started", Node::startedMs);
         widen(grid);
         action(Nodes.DRAIN_NODE, "drain", () -> withChosen(grid, this::drain));
         action(Nodes.UNDRAIN_NODE, "undrain", () -> withChosen(grid, this::undrain));
@@ -80,20 +87,12 @@ public final class NodesView extends LiveView<List<Node>> {
         return node.id().equals(CurrentUser.management().nodeId());
     }
 
-    private String name(Node node) {
-        return isThis(node) ? getTranslation("nodes.this", node.id()) : node.id();
-    }
-
     private Span state(Node node) {
         String state = getTranslation("node." + node.state());
-        Span badge = new Span(node.drained() ? getTranslation("node.drained", state) : state);
-        String theme =
-                switch (node.state()) {
-                    case UP -> "success";
-                    case SILENT -> "error";
-                    case UNKNOWN -> "contrast";
-                };
-        badge.getElement().getThemeList().addAll(List.of("badge", theme));
+        Span badge =
+                Status.of(node.state())
+                        .badge(node.drained() ? getTranslation("node.drained", state) : state);
+
         badge.setId("state-" + node.id());
         return badge;
     }
@@ -102,12 +101,6 @@ public final class NodesView extends LiveView<List<Node>> {
         return node.leader()
                 ? getTranslation("nodes.leader")
                 : node.voter() ? getTranslation("nodes.voter") : "–";
-    }
-
-    private static String started(Node node) {
-        return node.startedMs() == 0
-                ? "–"
-                : Instant.ofEpochMilli(node.startedMs()).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     private static String list(List<String> names) {

@@ -1,8 +1,8 @@
 package io.waystation.webapp.ui.cluster;
 
-import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.upload.Upload;
 import com.vaadin.flow.router.Route;
 import com.vaadin.flow.server.streams.UploadHandler;
@@ -12,16 +12,23 @@ import io.waystation.management.plugin.PluginFile;
 import io.waystation.management.plugin.Plugins;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 
 /** What was dropped in: its state, what it shows of itself, and a new one by upload. */
 @Route(value = "plugins", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.SYSTEM,
+        order = 20,
+        icon = VaadinIcon.PLUG,
+        title = "plugins.title")
 public final class PluginsView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
 
-    private final Grid<Plugin> grid = new Grid<>();
+    private final DataGrid<Plugin> grid = new DataGrid<>();
     private final PluginPanels panels = new PluginPanels();
 
     public PluginsView() {

@@ -1,26 +1,24 @@
 package io.waystation.webapp.ui.cluster;
 
-import com.vaadin.flow.component.grid.Grid;
-
 import io.waystation.management.cluster.RoleChange;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Rows;
 
 import java.util.List;
-import java.util.Locale;
 
 /** The last changes of a broker group's master. */
-final class RoleChangeGrid extends Grid<RoleChange> {
+final class RoleChangeGrid extends DataGrid<RoleChange> {
 
     private static final long serialVersionUID = 1;
-
-    private static final double MS_PER_S = 1_000;
 
     private final Rows<RoleChange> rows = new Rows<>(RoleChange::term);
 
     RoleChangeGrid() {
         setItems(rows);
         setId("history");
+        whenEmpty("history.empty");
         setAllRowsVisible(true);
         addColumn(RoleChangeGrid::at).setHeader(getTranslation("history.at"));
         addColumn(RoleChange::term).setHeader(getTranslation("brokerGroups.term"));
@@ -30,10 +28,9 @@ final class RoleChangeGrid extends Grid<RoleChange> {
                 .setHeader(getTranslation("history.cause"));
         addColumn(change -> change.voters() == 0 ? "–" : change.agreed() + "/" + change.voters())
                 .setHeader(getTranslation("history.votes"));
-        addColumn(change -> orNone(change.noticedAt()))
+        addColumn(change -> Formats.time(change.noticedAt()))
                 .setHeader(getTranslation("history.noticed"));
-        addColumn(change -> seconds(change.withoutServiceMs()))
-                .setHeader(getTranslation("history.withoutService"));
+        quantity("history.withoutService", RoleChange::withoutServiceMs, Formats::duration);
         addColumn(change -> orNone(String.join(", ", change.cutOff())))
                 .setHeader(getTranslation("history.cutOff"));
         ConsoleView.widen(this);
@@ -41,15 +38,10 @@ final class RoleChangeGrid extends Grid<RoleChange> {
 
     void show(List<RoleChange> changes) {
         rows.show(changes);
-        setVisible(!changes.isEmpty());
     }
 
     private static String at(RoleChange change) {
-        return orNone(change.electedAt().isEmpty() ? change.servedAt() : change.electedAt());
-    }
-
-    private static String seconds(long ms) {
-        return ms < 0 ? "–" : String.format(Locale.ROOT, "%.1f s", ms / MS_PER_S);
+        return Formats.time(change.electedAt().isEmpty() ? change.servedAt() : change.electedAt());
     }
 
     private static String orNone(String text) {

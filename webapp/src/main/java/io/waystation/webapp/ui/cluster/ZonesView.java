@@ -3,6 +3,7 @@ package io.waystation.webapp.ui.cluster;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.cluster.Zone;
@@ -12,8 +13,10 @@ import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.ZoneTraffic;
 import io.waystation.management.messaging.ZoneTraffic.Share;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 
 import java.util.List;
 import java.util.Map;
@@ -24,12 +27,17 @@ import java.util.stream.Collectors;
 
 /** Zones: who stands where, and which topics keep their traffic in them. */
 @Route(value = "zones", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.CLUSTER,
+        order = 30,
+        icon = VaadinIcon.MAP_MARKER,
+        title = "zones.title")
 public final class ZonesView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
 
-    private final Grid<Zone> zones = new Grid<>();
-    private final Grid<Topic> topics = new Grid<>();
+    private final DataGrid<Zone> zones = new DataGrid<>();
+    private final DataGrid<Topic> topics = new DataGrid<>();
     private transient List<ZoneTraffic> traffic = List.of();
 
     public ZonesView() {

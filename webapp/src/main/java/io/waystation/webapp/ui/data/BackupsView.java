@@ -1,9 +1,9 @@
 package io.waystation.webapp.ui.data;
 
-import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
@@ -11,17 +11,24 @@ import io.waystation.management.backup.BackupRun;
 import io.waystation.management.backup.Backups;
 import io.waystation.management.backup.RestorePlan;
 import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.RestartScreen;
 import io.waystation.webapp.ui.Rows;
 
-import java.time.Instant;
 import java.util.List;
 
 /** Backups of this node: a new one, whether one is whole, and the way back to it. */
 @Route(value = "backups", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.DATA,
+        order = 20,
+        icon = VaadinIcon.ARCHIVE,
+        title = "backups.title")
 public final class BackupsView extends LiveView<List<BackupRun>> {
 
     private static final long serialVersionUID = 1;
@@ -29,17 +36,19 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
     private static final long KIB = 1024;
 
     private final Rows<BackupRun> runs = new Rows<>(run -> Long.toString(run.id()));
-    private final Grid<BackupRun> grid = new Grid<>(runs);
+    private final DataGrid<BackupRun> grid = new DataGrid<>(runs);
 
     public BackupsView() {
         super("backups.title");
         grid.setId("backups");
+        grid.whenEmpty("backups.empty");
         grid.addColumn(run -> getTranslation("backup." + run.kind()))
                 .setHeader(getTranslation("backups.what"));
         grid.addColumn(BackupRun::group).setHeader(getTranslation("overview.group"));
         grid.addComponentColumn(this::state).setHeader(getTranslation("overview.state"));
         grid.addColumn(BackupsView::progress).setHeader(getTranslation("backups.copied"));
-        grid.addColumn(run -> time(run.startedMs())).setHeader(getTranslation("backups.started"));
+        grid.addColumn(run -> Formats.time(run.startedMs()))
+                .setHeader(getTranslation("backups.started"));
         grid.addColumn(BackupRun::durationMs).setHeader(getTranslation("backups.duration"));
         grid.addColumn(run -> numberOrNone(run.position()))
                 .setHeader(getTranslation("backups.position"));
@@ -68,10 +77,6 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
 
     private static String progress(BackupRun run) {
         return run.bytesDone() / KIB + " / " + run.bytesTotal() / KIB;
-    }
-
-    private static String time(long ms) {
-        return Instant.ofEpochMilli(ms / 1000 * 1000).toString();
     }
 
     private static String numberOrNone(long number) {
@@ -142,7 +147,7 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
                                 "restore.comesBack",
                                 planned.group(),
                                 planned.node(),
-                                time(planned.madeMs()),
+                                Formats.time(planned.madeMs()),
                                 planned.bytes() / KIB)));
         if (!planned.obstacle().isEmpty()) {
             preview.add(new Paragraph(planned.obstacle()));

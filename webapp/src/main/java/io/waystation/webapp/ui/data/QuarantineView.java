@@ -1,10 +1,10 @@
 package io.waystation.webapp.ui.data;
 
-import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.grid.GridSingleSelectionModel;
 import com.vaadin.flow.component.html.Anchor;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Pre;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.messaging.BodyText;
@@ -14,7 +14,10 @@ import io.waystation.management.quarantine.QuarantinedTail;
 import io.waystation.management.quarantine.Quarantines;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +25,19 @@ import java.util.List;
 
 /** What replicas of this node had to cut off their logs, and what can become of it. */
 @Route(value = "quarantine", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.DATA,
+        order = 30,
+        icon = VaadinIcon.INBOX,
+        title = "quarantine.title")
 public final class QuarantineView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
 
     private static final long KIB = 1024;
 
-    private final Grid<QuarantinedTail> tails = new Grid<>();
-    private final Grid<QuarantinedMessage> messages = new Grid<>();
+    private final DataGrid<QuarantinedTail> tails = new DataGrid<>();
+    private final DataGrid<QuarantinedMessage> messages = new DataGrid<>();
     private final Pre detail = new Pre();
     private final Anchor export = new Anchor();
 
@@ -59,9 +67,10 @@ public final class QuarantineView extends ConsoleView {
     private void configureTails() {
         tails.setId("tails");
         tails.setAllRowsVisible(true);
-        tails.setEmptyStateText(getTranslation("quarantine.nothing"));
+        tails.whenEmpty("quarantine.nothing");
         tails.addColumn(QuarantinedTail::group).setHeader(getTranslation("overview.group"));
-        tails.addColumn(QuarantinedTail::keptAt).setHeader(getTranslation("quarantine.keptAt"));
+        tails.addColumn(tail -> Formats.time(tail.keptAt()))
+                .setHeader(getTranslation("quarantine.keptAt"));
         tails.addColumn(QuarantinedTail::messages).setHeader(getTranslation("messages.title"));
         tails.addColumn(tail -> String.join(", ", tail.topics()))
                 .setHeader(getTranslation("topics.title"));
@@ -83,7 +92,7 @@ public final class QuarantineView extends ConsoleView {
                 .setHeader(getTranslation("overview.state"));
         messages.addColumn(QuarantinedMessage::topic).setHeader(getTranslation("topics.name"));
         messages.addColumn(QuarantinedMessage::queue).setHeader(getTranslation("groups.queue"));
-        messages.addColumn(QuarantinedMessage::storedAt)
+        messages.addColumn(message -> Formats.time(message.storedAt()))
                 .setHeader(getTranslation("messages.stored"));
         messages.addColumn(message -> String.join(" ", message.keys()))
                 .setHeader(getTranslation("messages.keys"));

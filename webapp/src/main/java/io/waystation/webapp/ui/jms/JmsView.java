@@ -2,6 +2,7 @@ package io.waystation.webapp.ui.jms;
 
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 import com.vaadin.flow.component.orderedlayout.VerticalLayout;
 import com.vaadin.flow.component.tabs.TabSheet;
@@ -18,12 +19,14 @@ import io.waystation.management.jms.JmsSubscription;
 import io.waystation.management.jms.JmsTransaction;
 import io.waystation.management.messaging.Messages;
 import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.Rows;
 
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +38,11 @@ import java.util.stream.Stream;
 
 /** JMS destinations, subscriptions and transactions in doubt. */
 @Route(value = "jms", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.MESSAGING,
+        order = 40,
+        icon = VaadinIcon.EXCHANGE,
+        title = "jms.title")
 public final class JmsView extends LiveView<JmsView.Snapshot> {
     private static final long serialVersionUID = 1;
 
@@ -42,9 +50,9 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
             new Rows<>(each -> each.kind() + " " + each.name());
     private final Rows<JmsSubscription> subscriptionRows = new Rows<>(JmsSubscription::id);
     private final Rows<JmsTransaction> transactionRows = new Rows<>(JmsTransaction::xid);
-    private final Grid<JmsDestination> destinations = new Grid<>(destinationRows);
-    private final Grid<JmsSubscription> subscriptions = new Grid<>(subscriptionRows);
-    private final Grid<JmsTransaction> transactions = new Grid<>(transactionRows);
+    private final DataGrid<JmsDestination> destinations = new DataGrid<>(destinationRows);
+    private final DataGrid<JmsSubscription> subscriptions = new DataGrid<>(subscriptionRows);
+    private final DataGrid<JmsTransaction> transactions = new DataGrid<>(transactionRows);
 
     private final TabSheet tabs = new TabSheet();
 
@@ -135,10 +143,7 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
     private void configureTransactions() {
         column(transactions, "xid", JmsTransaction::xid);
         column(transactions, "state", JmsTransaction::state);
-        column(
-                transactions,
-                "started",
-                each -> Instant.ofEpochMilli(each.startedAtMs()).toString());
+        column(transactions, "started", each -> Formats.time(each.startedAtMs()));
         column(transactions, "sends", JmsTransaction::sends);
         column(transactions, "acknowledgements", JmsTransaction::acknowledgements);
         section(

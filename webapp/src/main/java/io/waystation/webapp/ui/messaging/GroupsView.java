@@ -4,6 +4,7 @@ import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.datetimepicker.DateTimePicker;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextField;
@@ -19,6 +20,7 @@ import io.waystation.management.messaging.ResetTarget;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.Rows;
 
 import java.time.LocalDateTime;
@@ -27,6 +29,11 @@ import java.util.List;
 
 /** Consumer groups, and how far they are. */
 @Route(value = "groups", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.MESSAGING,
+        order = 20,
+        icon = VaadinIcon.GROUP,
+        title = "groups.title")
 public final class GroupsView extends ConsoleView {
 
     private static final long serialVersionUID = 1;

@@ -2,6 +2,7 @@ package io.waystation.webapp.ui.messaging;
 
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Pre;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.orderedlayout.FlexComponent;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 import com.vaadin.flow.component.select.Select;
@@ -17,6 +18,7 @@ import io.waystation.management.messaging.Messages;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,11 @@ import java.util.stream.Collectors;
 
 /** Finds messages, shows them, sends. */
 @Route(value = "messages", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.MESSAGING,
+        order = 30,
+        icon = VaadinIcon.ENVELOPE_O,
+        title = "messages.title")
 public final class MessagesView extends ConsoleView implements AfterNavigationObserver {
 
     private static final long serialVersionUID = 1;

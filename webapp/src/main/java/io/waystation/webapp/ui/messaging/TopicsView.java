@@ -2,6 +2,7 @@ package io.waystation.webapp.ui.messaging;
 
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
@@ -11,12 +12,18 @@ import io.waystation.management.messaging.Topics;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.Rows;
 
 import org.jspecify.annotations.Nullable;
 
 /** Topics of the cluster. */
 @Route(value = "topics", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.MESSAGING,
+        order = 10,
+        icon = VaadinIcon.RECORDS,
+        title = "topics.title")
 public final class TopicsView extends ConsoleView {
 
     private static final long serialVersionUID = 1;

@@ -5,9 +5,8 @@ import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
 
 import io.waystation.management.alert.Alarm;
+import io.waystation.webapp.ui.Formats;
 
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -54,7 +53,7 @@ final class AlarmList extends Div {
             what.add(detail);
         }
         remedy.apply(alarm).ifPresent(what::add);
-        Instant since = Instant.ofEpochMilli(alarm.sinceMs()).truncatedTo(ChronoUnit.SECONDS);
+        String since = Formats.time(alarm.sinceMs());
         Span when = new Span(getTranslation("alarm.since", since));
         when.addClassName("label");
         when.getStyle().set("white-space", "nowrap");

@@ -1,6 +1,7 @@
 package io.waystation.webapp.ui.monitoring;
 
 import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.radiobutton.RadioButtonGroup;
 import com.vaadin.flow.router.Route;
 
@@ -10,6 +11,7 @@ import io.waystation.management.metrics.Timeline;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,11 @@ import java.util.stream.Stream;
 
 /** How the cluster did in the last hour, day or month; the node pushes what is new. */
 @Route(value = "charts", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.MONITORING,
+        order = 20,
+        icon = VaadinIcon.LINE_CHART,
+        title = "charts.title")
 public final class ChartsView extends LiveView<ChartsView.Seen> {
 
     private static final long serialVersionUID = 1;

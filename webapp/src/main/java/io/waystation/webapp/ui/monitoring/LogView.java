@@ -3,17 +3,20 @@ package io.waystation.webapp.ui.monitoring;
 import com.vaadin.flow.component.html.Anchor;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Pre;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.data.value.ValueChangeMode;
 import com.vaadin.flow.router.Route;
 import com.vaadin.flow.server.streams.DownloadHandler;
 
+import io.waystation.management.Role;
 import io.waystation.management.metrics.Diagnostics;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +24,12 @@ import java.util.List;
 
 /** The log of this node as it is written, and what its threads do. */
 @Route(value = "log", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.SYSTEM,
+        order = 30,
+        icon = VaadinIcon.FILE_TEXT_O,
+        title = "log.title",
+        role = Role.OPERATOR)
 public final class LogView extends LiveView<String> {
 
     private static final long serialVersionUID = 1;

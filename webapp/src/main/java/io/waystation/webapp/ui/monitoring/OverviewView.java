@@ -4,6 +4,7 @@ import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 import com.vaadin.flow.router.Route;
 
@@ -20,6 +21,7 @@ import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +30,11 @@ import java.util.stream.Collectors;
 
 /** The cluster as it is now; the node pushes what changes. */
 @Route(value = "", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.MONITORING,
+        order = 10,
+        icon = VaadinIcon.DASHBOARD,
+        title = "overview.title")
 public final class OverviewView extends LiveView<OverviewView.Seen> {
 
     private static final long serialVersionUID = 1;

@@ -2,23 +2,32 @@ package io.waystation.webapp.ui.monitoring;
 
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.html.H3;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.textfield.Autocomplete;
 import com.vaadin.flow.component.textfield.PasswordField;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.component.textfield.TextFieldBase;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.Role;
 import io.waystation.management.alert.Alarms;
 import io.waystation.management.alert.ClusterSettings;
 import io.waystation.management.alert.Setting;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 
 import java.util.EnumMap;
 import java.util.Map;
 
 /** What is set for the consoles of all nodes: when there is an alarm, and who is told of it. */
 @Route(value = "settings", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.SYSTEM,
+        order = 10,
+        icon = VaadinIcon.COG,
+        title = "settings.title",
+        role = Role.ADMINISTRATOR)
 public final class SettingsView extends ConsoleView {
 
     private static final long serialVersionUID = 1;

@@ -1,7 +1,7 @@
 package io.waystation.webapp.ui.security;
 
-import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.component.textfield.TextField;
@@ -11,26 +11,34 @@ import io.waystation.management.Role;
 import io.waystation.management.auth.ApiToken;
 import io.waystation.management.auth.ApiTokens;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.MainLayout;
-
-import java.time.Instant;
+import io.waystation.webapp.ui.MenuEntry;
 
 /** Lists, creates and revokes API tokens. */
 @Route(value = "tokens", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.SECURITY,
+        order = 30,
+        icon = VaadinIcon.CODE,
+        title = "tokens.title",
+        role = Role.ADMINISTRATOR)
 public final class ApiTokensView extends ConsoleView {
     private static final long serialVersionUID = 1;
 
-    private final Grid<ApiToken> grid = new Grid<>();
+    private final DataGrid<ApiToken> grid = new DataGrid<>();
 
     public ApiTokensView() {
         super("tokens.title");
         grid.setId("tokens");
+        grid.whenEmpty("tokens.empty");
         grid.addColumn(ApiToken::name).setHeader(getTranslation("tokens.name"));
         grid.addColumn(token -> getTranslation("role." + token.role()))
                 .setHeader(getTranslation("users.role"));
         grid.addColumn(ApiToken::createdBy).setHeader(getTranslation("tokens.createdBy"));
-        grid.addColumn(token -> Instant.ofEpochSecond(token.createdMs() / 1000).toString())
+        grid.addColumn(token -> Formats.time(token.createdMs()))
                 .setHeader(getTranslation("tokens.created"));
         action(ApiTokens.CREATE_API_TOKEN, "create-token", this::create);
         action(ApiTokens.REVOKE_API_TOKEN, "revoke-token", () -> withChosen(grid, this::revoke));

@@ -2,21 +2,30 @@ package io.waystation.webapp.ui.security;
 
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Anchor;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.data.value.ValueChangeMode;
+import com.vaadin.flow.function.ValueProvider;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.Role;
 import io.waystation.management.audit.AuditLog;
 import io.waystation.management.audit.AuditRecord;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.MainLayout;
-
-import java.time.Instant;
+import io.waystation.webapp.ui.MenuEntry;
 
 /** Who did what, at all nodes. */
 @Route(value = "audit", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.SECURITY,
+        order = 50,
+        icon = VaadinIcon.CLIPBOARD_TEXT,
+        title = "audit.title",
+        role = Role.ADMINISTRATOR)
 public final class AuditView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
@@ -40,18 +49,26 @@ public final class AuditView extends ConsoleView {
                 download(AuditExport.Format.JSON_LINES, "export-json"),
                 button("check-chain", this::check));
         grid.setId("audit");
-        grid.addColumn(AuditRecord::node).setHeader(getTranslation("audit.node")).setFlexGrow(0);
-        grid.addColumn(AuditRecord::number).setHeader("#").setFlexGrow(0);
-        grid.addColumn(record -> Instant.ofEpochMilli(record.atMs()).toString())
-                .setHeader(getTranslation("audit.at"));
-        grid.addColumn(AuditRecord::who).setHeader(getTranslation("audit.who"));
-        grid.addColumn(AuditRecord::from).setHeader(getTranslation("audit.from"));
-        grid.addColumn(AuditRecord::action).setHeader(getTranslation("audit.action"));
-        grid.addColumn(AuditRecord::target).setHeader(getTranslation("audit.target"));
-        grid.addColumn(AuditRecord::after).setHeader(getTranslation("audit.after"));
-        grid.addColumn(AuditRecord::result).setHeader(getTranslation("audit.result"));
-        widen(grid);
+        column("audit.at", record -> Formats.time(record.atMs()), "10rem");
+        column("audit.node", record -> record.node() + " #" + record.number(), "6rem");
+        column("audit.who", AuditRecord::who, "5rem");
+        column("audit.from", AuditRecord::from, "7.5rem");
+        column("audit.action", AuditRecord::action, "10rem");
+        column("audit.target", AuditRecord::target, "7rem");
+        column("audit.after", AuditRecord::after, "7rem").setFlexGrow(4);
+        column("audit.result", AuditRecord::result, "7rem").setFlexGrow(2);
+        grid.setEmptyStateText(getTranslation("grid.noMatch"));
         add(grid);
+    }
+
+    /** Columns share the page width; the tooltip shows a long value in full. */
+    private Grid.Column<AuditRecord> column(
+            String headerKey, ValueProvider<AuditRecord, String> value, String minWidth) {
+        return grid.addColumn(value)
+                .setHeader(getTranslation(headerKey))
+                .setWidth(minWidth)
+                .setResizable(true)
+                .setTooltipGenerator(value::apply);
     }
 
     private Anchor download(AuditExport.Format format, String id) {

@@ -1,20 +1,23 @@
 package io.waystation.webapp.ui.security;
 
 import com.vaadin.flow.component.checkbox.Checkbox;
-import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.Role;
 import io.waystation.management.acl.AccessControl;
 import io.waystation.management.acl.ClientUser;
 import io.waystation.management.acl.ClientUsers;
 import io.waystation.management.acl.SeenClient;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,12 @@ import java.util.stream.Stream;
 
 /** Who sends and receives, with which keys, and what they may do. */
 @Route(value = "client-users", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.SECURITY,
+        order = 20,
+        icon = VaadinIcon.KEY,
+        title = "clientUsers.title",
+        role = Role.ADMINISTRATOR)
 public final class ClientUsersView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
@@ -32,13 +41,14 @@ public final class ClientUsersView extends ConsoleView {
     private static final ClientUser NOBODY = new ClientUser("", false, Map.of(), Map.of());
 
     private final Paragraph state = new Paragraph();
-    private final Grid<ClientUser> users = new Grid<>();
-    private final Grid<SeenClient> clients = new Grid<>();
+    private final DataGrid<ClientUser> users = new DataGrid<>();
+    private final DataGrid<SeenClient> clients = new DataGrid<>();
 
     public ClientUsersView() {
         super("clientUsers.title");
         state.setId("access-control");
         users.setId("client-users");
+        users.whenEmpty("clientUsers.empty");
         users.setAllRowsVisible(true);
         users.addColumn(ClientUser::accessKey).setHeader(getTranslation("clientUsers.accessKey"));
         users.addColumn(user -> list(user, user.topics()))

@@ -1,31 +1,39 @@
 package io.waystation.webapp.ui.security;
 
-import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.Role;
 import io.waystation.management.auth.OpenSession;
 import io.waystation.management.auth.Sessions;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.MainLayout;
-
-import java.time.Instant;
+import io.waystation.webapp.ui.MenuEntry;
 
 /** Who is signed in to this node. */
 @Route(value = "sessions", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.SECURITY,
+        order = 40,
+        icon = VaadinIcon.DESKTOP,
+        title = "sessions.title",
+        role = Role.ADMINISTRATOR)
 public final class SessionsView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
 
-    private final Grid<OpenSession> grid = new Grid<>();
+    private final DataGrid<OpenSession> grid = new DataGrid<>();
 
     public SessionsView() {
         super("sessions.title");
         grid.setId("sessions");
         grid.addColumn(this::who).setHeader(getTranslation("audit.who"));
         grid.addColumn(OpenSession::from).setHeader(getTranslation("audit.from"));
-        grid.addColumn(session -> time(session.sinceMs()))
+        grid.addColumn(session -> Formats.time(session.sinceMs()))
                 .setHeader(getTranslation("sessions.since"));
-        grid.addColumn(session -> time(session.usedMs()))
+        grid.addColumn(session -> Formats.time(session.usedMs()))
                 .setHeader(getTranslation("sessions.used"));
         widen(grid);
         addToBar(button("refresh", this::refresh));
@@ -35,10 +43,6 @@ public final class SessionsView extends ConsoleView {
 
     private String who(OpenSession session) {
         return session.isOwn() ? getTranslation("sessions.own", session.who()) : session.who();
-    }
-
-    private static String time(long atMs) {
-        return Instant.ofEpochMilli(atMs / 1000 * 1000).toString();
     }
 
     private void end() {

@@ -1,6 +1,6 @@
 package io.waystation.webapp.ui.security;
 
-import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.PasswordField;
 import com.vaadin.flow.component.textfield.TextField;
@@ -10,16 +10,24 @@ import io.waystation.management.Role;
 import io.waystation.management.auth.User;
 import io.waystation.management.auth.Users;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 
 /** Who can sign in. */
 @Route(value = "users", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.SECURITY,
+        order = 10,
+        icon = VaadinIcon.USER,
+        title = "users.title",
+        role = Role.ADMINISTRATOR)
 public final class UsersView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
 
-    private final Grid<User> grid = new Grid<>();
+    private final DataGrid<User> grid = new DataGrid<>();
 
     public UsersView() {
         super("users.title");
@@ -53,6 +61,8 @@ public final class UsersView extends ConsoleView {
         Select<Role> role = roles(this, Role.VIEWER);
         new Form(this, getTranslation("button.add-user"))
                 .with(name, password, role)
+                .require(name)
+                .check(password, () -> password.getValue().length() >= 8, "field.password")
                 .open(
                         "button.save",
                         () ->

@@ -17,7 +17,7 @@ import com.vaadin.flow.router.Route;
 import io.waystation.management.ManagementException;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.ErrorMessages;
-import io.waystation.webapp.ui.monitoring.OverviewView;
+import io.waystation.webapp.ui.Links;
 
 /** Name and password; before there is any user, the way leads to {@link SetupView}. */
 @Route("login")
@@ -52,10 +52,14 @@ public final class LoginView extends VerticalLayout
             CurrentUser.begin(
                     CurrentUser.management()
                             .signIn(name.getValue(), password.getValue(), CurrentUser.from()));
-            getUI().ifPresent(ui -> ui.navigate(OverviewView.class));
+            getUI().ifPresent(ui -> ui.navigate(Links.OVERVIEW));
         } catch (ManagementException e) {
             password.clear();
-            problem.setText(ErrorMessages.text(this, e));
+            problem.setText(
+                    switch (e.reason()) {
+                        case WRONG_SECRET, LOCKED -> getTranslation("login." + e.reason());
+                        default -> ErrorMessages.text(this, e);
+                    });
         }
     }
 
@@ -64,7 +68,7 @@ public final class LoginView extends VerticalLayout
         if (CurrentUser.management().needsSetUp()) {
             event.forwardTo(SetupView.class);
         } else if (CurrentUser.ifAny() != null) {
-            event.forwardTo(OverviewView.class);
+            event.forwardTo(Links.OVERVIEW);
         }
     }
 

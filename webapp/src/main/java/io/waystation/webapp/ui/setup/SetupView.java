@@ -69,7 +69,8 @@ public final class SetupView extends VerticalLayout
 
     private void setUp() {
         if (!password.getValue().equals(again.getValue())) {
-            problem.setText(getTranslation("setup.different"));
+            again.setErrorMessage(getTranslation("setup.different"));
+            again.setInvalid(true);
             return;
         }
         try {
@@ -83,7 +84,10 @@ public final class SetupView extends VerticalLayout
             boolean isAlone = CurrentUser.operator().setup().isAlone();
             getUI().ifPresent(ui -> ui.navigate(isAlone ? "guide" : "welcome"));
         } catch (ManagementException e) {
-            problem.setText(ErrorMessages.text(this, e));
+            problem.setText(
+                    e.reason() == ManagementException.Reason.WRONG_SECRET
+                            ? getTranslation("setup.wrongCode")
+                            : ErrorMessages.text(this, e));
         }
     }
 

@@ -1,14 +1,16 @@
 package io.waystation.webapp.ui.site;
 
-import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.Action;
 import io.waystation.management.service.Operator;
 import io.waystation.management.site.Sites;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.Rows;
 
 import java.util.List;
@@ -16,10 +18,15 @@ import java.util.function.BiConsumer;
 
 /** The link between two sites, and its procedures. */
 @Route(value = "sites", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.DATA,
+        order = 10,
+        icon = VaadinIcon.GLOBE,
+        title = "sites.title")
 public final class SitesView extends LiveView<List<Sites.Link>> {
     private static final long serialVersionUID = 1;
 
-    private final Grid<Sites.Link> grid = new Grid<>();
+    private final DataGrid<Sites.Link> grid = new DataGrid<>();
     private final Rows<Sites.Link> links = new Rows<>(Sites.Link::group);
 
     public SitesView() {
@@ -43,7 +50,7 @@ public final class SitesView extends LiveView<List<Sites.Link>> {
     private void configureGrid() {
         grid.setId("links");
         grid.setItems(links);
-        grid.setEmptyStateText(getTranslation("sites.none"));
+        grid.whenEmpty("sites.none");
         grid.addColumn(Sites.Link::group).setHeader(getTranslation("overview.group"));
         grid.addColumn(link -> link.primary() + " → " + link.mirror())
                 .setHeader(getTranslation("sites.direction"));

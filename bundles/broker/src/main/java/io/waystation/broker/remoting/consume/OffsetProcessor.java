@@ -163,22 +163,29 @@ public final class OffsetProcessor {
                 });
     }
 
+    /**
+     * Returns the store time of a queue's first message. As an extension, {@code fromOffset} skips
+     * the messages before it, and adds how many offsets from there on hold no message.
+     */
     public void earliestTime(RemotingChannel channel, RemotingCommand request) {
         QueueIndex queue = queue(request);
+        long from = request.optionalLong("fromOffset", -1);
         context.read(
                 channel,
                 request,
-                () ->
-                        channel.respond(
-                                request.response(ResponseCode.SUCCESS)
-                                        .add(
-                                                "timestamp",
-                                                first(queue, StoredMessage::storeTimestamp))));
-    }
-
-    /** Something of the first message of a queue; -1 when there is none. */
-    private static long first(QueueIndex queue, ToLongFunction<StoredMessage> what) {
-        return at(queue, queue.minOffset(), what);
+                () -> {
+                    long start = Math.max(from, queue.minOffset());
+                    RemotingCommand response =
+                            request.response(ResponseCode.SUCCESS)
+                                    .add(
+                                            "timestamp",
+                                            at(queue, start, StoredMessage::storeTimestamp));
+                    channel.respond(
+                            from < 0
+                                    ? response
+                                    : response.add(
+                                            "missing", start - from + queue.holesFrom(start)));
+                });
     }
 
     /** Something of the message at an offset; -1 when there is none. */

@@ -1,0 +1,125 @@
+package io.waystation.webapp.ui;
+
+import com.vaadin.flow.component.grid.ColumnTextAlign;
+import com.vaadin.flow.component.grid.Grid;
+import com.vaadin.flow.component.grid.dataview.GridListDataView;
+import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.data.provider.ListDataProvider;
+import com.vaadin.flow.data.renderer.LitRenderer;
+import com.vaadin.flow.function.ValueProvider;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * An in-memory grid that sorts by its value columns and filters by their text. {@link ConsoleView}
+ * adds one filter field for all such grids on a page. Headers are given as text keys.
+ *
+ * @param <T> the row type
+ */
+public class DataGrid<T> extends Grid<T> {
+    private static final long serialVersionUID = 1;
+
+    private final transient List<ValueProvider<T, ?>> searched = new ArrayList<>();
+    private transient List<String> words = List.of();
+    private String emptyKey = "grid.empty";
+
+    public DataGrid() {
+        this(new ListDataProvider<>(List.of()));
+    }
+
+    @SuppressWarnings("this-escape")
+    public DataGrid(ListDataProvider<T> rows) {
+        setItems(rows);
+    }
+
+    @Override
+    public final GridListDataView<T> setItems(ListDataProvider<T> rows) {
+        GridListDataView<T> view = super.setItems(rows);
+        applyFilter();
+        return view;
+    }
+
+    @Override
+    public final Column<T> addColumn(ValueProvider<T, ?> value) {
+        searched.add(value);
+        return super.addColumn(value).setSortable(true).setResizable(true);
+    }
+
+    public final Column<T> text(String headerKey, ValueProvider<T, String> value) {
+        return titled(addColumn(row -> Formats.orNone(value.apply(row))), headerKey);
+    }
+
+    public final Column<T> number(String headerKey, ValueProvider<T, Long> value) {
+        return quantity(headerKey, value, Formats::number);
+    }
+
+    /** Adds a right-aligned column that sorts by value, not by the formatted text. */
+    public final <V extends Comparable<V>> Column<T> quantity(
+            String headerKey, ValueProvider<T, V> value, Function<V, String> format) {
+        return titled(super.addColumn(row -> format.apply(value.apply(row))), headerKey)
+                .setComparator(value)
+                .setTextAlign(ColumnTextAlign.END);
+    }
+
+    public final Column<T> time(String headerKey, ValueProvider<T, Long> epochMs) {
+        return text(headerKey, row -> Formats.time(epochMs.apply(row))).setComparator(epochMs);
+    }
+
+    /** Adds a column of names, each linked to the URL that {@code target} returns for it. */
+    public final Column<T> link(
+            String headerKey, ValueProvider<T, String> name, UnaryOperator<String> target) {
+        searched.add(name);
+        LitRenderer<T> link =
+                LitRenderer.<T>of("<a href=${item.url}>${item.name}</a>")
+                        .withProperty("name", name)
+                        .withProperty("url", row -> target.apply(name.apply(row)));
+        return titled(addColumn(link), headerKey).setComparator(name);
+    }
+
+    /** Adds a column of {@link Status} badges. */
+    public final Column<T> badge(String headerKey, ValueProvider<T, Span> badge) {
+        ValueProvider<T, String> text = row -> badge.apply(row).getText();
+        searched.add(text);
+        return titled(addComponentColumn(badge), headerKey).setComparator(text);
+    }
+
+    private Column<T> titled(Column<T> column, String headerKey) {
+        return column.setHeader(getTranslation(headerKey)).setAutoWidth(true).setResizable(true);
+    }
+
+    /** Sets the text that tells the user what to do when there are no rows. */
+    public final void whenEmpty(String textKey) {
+        emptyKey = textKey;
+        applyFilter();
+    }
+
+    /** Shows only the rows that contain every word of the text, ignoring case. */
+    final void filter(String text) {
+        words =
+                text.isBlank()
+                        ? List.of()
+                        : List.of(text.strip().toLowerCase(Locale.ROOT).split("\\s+"));
+        applyFilter();
+    }
+
+    private void applyFilter() {
+        getListDataView().setFilter(this::matches);
+        setEmptyStateText(getTranslation(words.isEmpty() ? emptyKey : "grid.noMatch"));
+    }
+
+    private boolean matches(T row) {
+        return words.stream()
+                .allMatch(
+                        word ->
+                                searched.stream()
+                                        .map(column -> String.valueOf(column.apply(row)))
+                                        .anyMatch(
+                                                text ->
+                                                        text.toLowerCase(Locale.ROOT)
+                                                                .contains(word)));
+    }
+}

@@ -1,0 +1,26 @@
+package io.waystation.webapp.ui;
+
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.Span;
+
+/** A row of labelled headline values. */
+public final class Figures extends Div {
+    private static final long serialVersionUID = 1;
+
+    public Figures() {
+        addClassName("figures");
+    }
+
+    /** Appends a figure and returns the element, with the given id, that holds its value. */
+    public Span figure(String id, String labelKey) {
+        Span label = new Span(getTranslation(labelKey));
+        label.addClassName("label");
+        Span value = new Span(Formats.NONE);
+        value.setId(id);
+        value.addClassName("value");
+        Div figure = new Div(label, value);
+        figure.addClassName("figure");
+        add(figure);
+        return value;
+    }
+}

@@ -1,0 +1,100 @@
+package io.waystation.webapp.ui;
+
+import com.vaadin.flow.component.UI;
+import com.vaadin.flow.component.page.ExtendedClientDetails;
+
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+
+/**
+ * Formats values for display. Times use the browser's time zone, so callers must hold the session
+ * lock. A negative quantity means unknown.
+ */
+public final class Formats {
+    /** Shown for a missing value. */
+    public static final String NONE = "–";
+
+    private static final DateTimeFormatter SECONDS =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
+    private static final DateTimeFormatter MILLIS =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
+    private static final List<String> BYTE_UNITS =
+            List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
+
+    private Formats() {}
+
+    /** Returns the browser's time zone, or its current offset if Java does not know the zone. */
+    public static ZoneId zone() {
+        ExtendedClientDetails browser = UI.getCurrent().getPage().getExtendedClientDetails();
+        try {
+            return ZoneId.of(Objects.requireNonNullElse(browser.getTimeZoneId(), ""));
+        } catch (DateTimeException unknown) {
+            return ZoneOffset.ofTotalSeconds(browser.getTimezoneOffset() / 1000);
+        }
+    }
+
+    /** Formats epoch milliseconds to the second; 0 means unknown. */
+    public static String time(long epochMs) {
+        return format(SECONDS, epochMs);
+    }
+
+    /** Formats an ISO 8601 instant; an empty string means unknown. */
+    public static String time(String instant) {
+        return instant.isEmpty() ? NONE : time(Instant.parse(instant).toEpochMilli());
+    }
+
+    public static String preciseTime(long epochMs) {
+        return format(MILLIS, epochMs);
+    }
+
+    private static String format(DateTimeFormatter format, long epochMs) {
+        return epochMs <= 0 ? NONE : format.format(Instant.ofEpochMilli(epochMs).atZone(zone()));
+    }
+
+    public static String number(long value) {
+        return value < 0 ? NONE : String.format(Locale.ROOT, "%,d", value);
+    }
+
+    public static String decimal(double value) {
+        return value < 0 ? NONE : String.format(Locale.ROOT, "%,.1f", value);
+    }
+
+    public static String rate(double perSecond) {
+        return perSecond < 0 ? NONE : decimal(perSecond) + "/s";
+    }
+
+    public static String bytes(long bytes) {
+        if (bytes < 1024) {
+            return bytes < 0 ? NONE : bytes + " B";
+        }
+        int unit = (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10;
+        return decimal(bytes / Math.pow(1024, unit)) + " " + BYTE_UNITS.get(unit);
+    }
+
+    /** Formats milliseconds with the two largest units. */
+    public static String duration(long ms) {
+        UI ui = UI.getCurrent();
+        Duration time = Duration.ofMillis(ms);
+        if (time.toDays() > 0) {
+            return ui.getTranslation("duration.days", time.toDays(), time.toHoursPart());
+        }
+        if (time.toHours() > 0) {
+            return ui.getTranslation("duration.hours", time.toHours(), time.toMinutesPart());
+        }
+        if (time.toMinutes() > 0) {
+            return ui.getTranslation("duration.minutes", time.toMinutes(), time.toSecondsPart());
+        }
+        return ms < 0 ? NONE : ui.getTranslation("duration.seconds", ms / 1000.0);
+    }
+
+    public static String orNone(String text) {
+        return text.isEmpty() ? NONE : text;
+    }
+}

@@ -1,0 +1,44 @@
+package io.waystation.webapp.ui;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Relative URLs of pages that link to each other. Names travel as query parameters, because topic
+ * and group names may contain {@code %}, which servers and proxies reject in a path.
+ */
+public final class Links {
+    public static final String OVERVIEW = "";
+    public static final String LOGIN = "login";
+    public static final String ACCOUNT = "account";
+    public static final String TOPIC = "topics/details";
+    public static final String CONSUMER_GROUP = "groups/details";
+    public static final String BROKER_GROUP = "broker-groups/details";
+    public static final String NODE = "nodes/details";
+
+    private Links() {}
+
+    public static String topic(String name) {
+        return TOPIC + "?name=" + encode(name);
+    }
+
+    public static String consumerGroup(String name) {
+        return CONSUMER_GROUP + "?name=" + encode(name);
+    }
+
+    public static String brokerGroup(String name) {
+        return BROKER_GROUP + "?name=" + encode(name);
+    }
+
+    public static String node(String id) {
+        return NODE + "?name=" + encode(id);
+    }
+
+    public static String messages(String topic) {
+        return "messages?topic=" + encode(topic);
+    }
+
+    private static String encode(String value) {
+        return URLEncoder.encode(value, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,48 @@
+package io.waystation.webapp.ui;
+
+import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.html.Span;
+
+import io.waystation.management.cluster.Node;
+import io.waystation.management.connect.Replica;
+
+import java.util.Locale;
+
+/** The status colours of the console. */
+public enum Status {
+    OK,
+    INFO,
+    WARNING,
+    ERROR,
+    NEUTRAL;
+
+    /** Creates a label in this colour. */
+    public Span badge(String text) {
+        Span badge = new Span(text);
+        apply(badge);
+        return badge;
+    }
+
+    /** Styles a component as a badge of this colour, replacing its class names. */
+    public void apply(Component component) {
+        component.setClassName("status status-" + name().toLowerCase(Locale.ROOT));
+    }
+
+    public static Status of(Node.State state) {
+        return switch (state) {
+            case UP -> OK;
+            case SILENT -> ERROR;
+            case UNKNOWN -> NEUTRAL;
+        };
+    }
+
+    public static Status of(Replica replica) {
+        return switch (replica.state()) {
+            case MASTER -> INFO;
+            case SLAVE -> replica.inSync() ? OK : WARNING;
+            case LEARNER, IDLE -> WARNING;
+            case STOPPING, STOPPED -> NEUTRAL;
+            case SILENT -> ERROR;
+        };
+    }
+}

@@ -1,0 +1,40 @@
+package io.waystation.webapp.ui;
+
+import com.vaadin.flow.component.UI;
+import com.vaadin.flow.component.datepicker.DatePicker;
+import com.vaadin.flow.component.datetimepicker.DateTimePicker;
+
+import java.text.DateFormatSymbols;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+/** A date and time input in the browser's time zone, which its label names. */
+public final class TimeField extends DateTimePicker {
+    private static final long serialVersionUID = 1;
+
+    public TimeField(String id, String labelKey) {
+        setId(id);
+        setLabel(getTranslation(labelKey) + " (" + Formats.zone().getId() + ")");
+        setStep(Duration.ofSeconds(1));
+        setDatePlaceholder("yyyy-mm-dd");
+        setTimePlaceholder("hh:mm:ss");
+        DateFormatSymbols names = DateFormatSymbols.getInstance(UI.getCurrent().getLocale());
+        setDatePickerI18n(
+                new DatePicker.DatePickerI18n()
+                        .setDateFormat("yyyy-MM-dd")
+                        .setMonthNames(List.of(names.getMonths()).subList(0, 12))
+                        .setWeekdays(List.of(names.getWeekdays()).subList(1, 8))
+                        .setWeekdaysShort(List.of(names.getShortWeekdays()).subList(1, 8))
+                        .setToday(getTranslation("field.today"))
+                        .setCancel(getTranslation("button.cancel")));
+        setErrorMessage(getTranslation("field.time"));
+        // Selects the 24-hour clock that all displayed times use.
+        setLocale(Locale.UK);
+    }
+
+    /** Returns the value in epoch milliseconds, or 0 if the field is empty. */
+    public long epochMs() {
+        return isEmpty() ? 0 : getValue().atZone(Formats.zone()).toInstant().toEpochMilli();
+    }
+}
