@@ -45,7 +45,9 @@
     <module>installer/quickstart</module>
     <module>tests/system/rocketmq-4.9.8</module>
     <module>tests/system/rocketmq-5.5.0</module>
+    <module>tests/system/rocketmq-proxy</module>
     <module>tests/system</module>
+    <module>tests/interop</module>
     <module>tests/jms</module>
     <module>tests/jms/frameworks</module>
     <module>tests/console</module>

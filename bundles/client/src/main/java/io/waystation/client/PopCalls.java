@@ -90,14 +90,20 @@ final class PopCalls {
                         });
         for (int i = 0; i < messages.size(); i++) {
             ReceivedMessage message = messages.get(i);
-            String mark =
-                    storedTopics.get(i).equals(source.topic()) ? PopCheck.NORMAL : PopCheck.RETRY;
+            String mark = retryMark(source.topic(), storedTopics.get(i));
             PoppedMessage popped = new PoppedMessage(message, receipt(header, message, mark));
             (message.isWantedBy(subscription) ? wanted : others).add(popped);
         }
         // Their tags' hash is that of a wanted one: nobody of the group wants them.
         acknowledge(others);
         return wanted;
+    }
+
+    private static String retryMark(String topic, String storedTopic) {
+        if (storedTopic.equals(topic)) {
+            return PopCheck.NORMAL;
+        }
+        return storedTopic.contains("+") ? PopCheck.RETRY_V2 : PopCheck.RETRY;
     }
 
     private static MessageQueue queue(MessageQueue source, StoredMessage message) {

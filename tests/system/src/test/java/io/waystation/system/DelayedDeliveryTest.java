@@ -80,7 +80,7 @@ final class DelayedDeliveryTest extends ClientTest {
         assertEquals(second.msgId(), later.msgId());
         Map<String, String> properties = later.properties();
         assertEquals("property", properties.get("own"));
-        assertFalse(properties.containsKey("DELAY"), properties::toString);
+        assertEquals("2", properties.get("DELAY"));
     }
 
     @EachVersion

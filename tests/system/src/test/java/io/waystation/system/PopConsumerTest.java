@@ -11,6 +11,7 @@ import io.waystation.system.client.PullConsumer;
 import io.waystation.system.client.PushOptions;
 import io.waystation.system.client.Received;
 import io.waystation.system.client.RocketClient;
+import io.waystation.system.server.ServerKind;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -73,7 +74,11 @@ final class PopConsumerTest extends ClientTest {
         assertEquals(1, again.reconsumeTimes());
         awaitSettled(client);
         PullConsumer retries = client.pullConsumer(group);
-        String retryTopic = "%RETRY%" + group + "_" + topic;
+        String retryTopic =
+                "%RETRY%"
+                        + group
+                        + (ServerKind.chosen() == ServerKind.WAYSTATION ? "+" : "_")
+                        + topic;
         await().ignoreExceptions()
                 .until(
                         () ->

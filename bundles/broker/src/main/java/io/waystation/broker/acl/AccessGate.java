@@ -1,6 +1,7 @@
 package io.waystation.broker.acl;
 
 import io.waystation.broker.group.Names;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.access.ClientRights;
@@ -48,6 +49,8 @@ public final class AccessGate implements RequestHandler {
         }
         if (refusal.isEmpty() || !rules.isOn()) {
             requests.handle(channel, request);
+        } else if (request.code() == RequestCode.CONSUMER_SEND_MSG_BACK) {
+            ClientCompatibility.fail(channel, request, ResponseCode.NO_PERMISSION, refusal);
         } else {
             channel.respond(request.response(ResponseCode.NO_PERMISSION, refusal));
         }

@@ -40,6 +40,7 @@ final class RequestPermissions {
             case RequestCode.PULL_MESSAGE,
                     RequestCode.LITE_PULL_MESSAGE,
                     RequestCode.POP_MESSAGE,
+                    RequestCode.NOTIFICATION,
                     RequestCode.QUERY_CONSUMER_OFFSET,
                     RequestCode.UPDATE_CONSUMER_OFFSET ->
                     toConsume(
@@ -121,7 +122,7 @@ final class RequestPermissions {
     /** Retries and dead letters are their group's, for whoever consumes in it. */
     private static String ofTopic(ClientRights user, String topic, Permission needed) {
         if (Names.isRetry(topic)) {
-            return toJoin(user, topic.substring(Names.RETRY_PREFIX.length()));
+            return toJoin(user, Names.groupOfRetryTopic(topic));
         }
         if (Names.isDeadLetter(topic)) {
             return toJoin(user, topic.substring(Names.DEAD_LETTER_PREFIX.length()));

@@ -45,7 +45,7 @@ public final class Names {
                         <= (isRetry(topic) || isDeadLetter(topic)
                                 ? DERIVED_TOPIC_CHARS_MAX
                                 : TOPIC_CHARS_MAX)
-                && isLegalText(topic);
+                && isLegalText(isRetry(topic) ? topic.replace('+', '_') : topic);
     }
 
     public static boolean isLegalGroup(String group) {
@@ -93,9 +93,24 @@ public final class Names {
         return RETRY_PREFIX + group;
     }
 
-    /** Where messages of a topic come again that a consumer group has popped in vain. */
+    /** Returns the POP retry topic of feature level 1. Different pairs can have the same name. */
     public static String popRetryTopic(String group, String topic) {
         return RETRY_PREFIX + group + "_" + topic;
+    }
+
+    /** Returns the unambiguous POP retry topic, as RocketMQ's retry topic V2 names it. */
+    public static String popRetryTopicV2(String group, String topic) {
+        return RETRY_PREFIX + group + "+" + topic;
+    }
+
+    public static boolean isPopRetryV2(String topic) {
+        return isRetry(topic) && topic.indexOf('+') >= 0;
+    }
+
+    /** Returns the consumer group that owns a retry topic. */
+    public static String groupOfRetryTopic(String topic) {
+        int plus = topic.indexOf('+');
+        return topic.substring(RETRY_PREFIX.length(), plus < 0 ? topic.length() : plus);
     }
 
     /** Where messages go that a consumer group could not deal with. */

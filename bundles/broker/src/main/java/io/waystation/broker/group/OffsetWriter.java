@@ -59,13 +59,19 @@ final class OffsetWriter {
             }
         }
         boolean isChanged = false;
+        boolean resetsPop = false;
         for (int i = 0; i < queues.length; i++) {
+            resetsPop |= overlay.popNext(new QueueKey(group, queues[i])) != null;
             isChanged |= take(group, queues[i], offsets[i]);
         }
         if (isChanged) {
             pipeline.complete(completion);
         } else {
             pipeline.completeLater(completion);
+        }
+        if (resetsPop) {
+            // Offsets are written last in a batch, and would reset a POP delivery that joined it.
+            pipeline.seal();
         }
     }
 
@@ -140,8 +146,12 @@ final class OffsetWriter {
 
     private boolean isKnown(String group, long queue, long offset) {
         Long changed = open.get(group, queue);
-        return changed == null
-                ? overlay.isSameOffset(new QueueKey(group, queue), offset)
-                : changed == offset;
+        if (changed != null) {
+            return changed == offset;
+        }
+        // With open POP deliveries, the same offset makes them available again.
+        QueueKey key = new QueueKey(group, queue);
+        Long popNext = overlay.popNext(key);
+        return overlay.isSameOffset(key, offset) && (popNext == null || popNext == offset);
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What the master decides on: the applied state and, ahead of it, its own entries that are not
@@ -61,6 +62,18 @@ final class Overlay {
     /** Returns the consumer groups that have an applied offset in a queue of the topic. */
     Set<String> consumerGroups(TopicSettings topic) {
         return state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of());
+    }
+
+    /** Returns the POP retry topics that belong to a topic alone. */
+    List<TopicSettings> popRetryTopics(String topic) {
+        String suffix = "+" + topic;
+        return Stream.concat(
+                        state.topics().stream().map(TopicSettings::name), topics.keys().stream())
+                .filter(name -> name.endsWith(suffix))
+                .distinct()
+                .sorted()
+                .flatMap(name -> Stream.ofNullable(topic(name)))
+                .toList();
     }
 
     /** Returns the offset of the first readable message of a queue, as applied. */

@@ -24,6 +24,7 @@ final class PopAttempt {
     private final Deque<Source> left;
     private final List<Range> ranges = new ArrayList<>();
     private final List<PopCodec.Part> parts = new ArrayList<>();
+    private final List<PopDelivery> repeated = new ArrayList<>();
     private int messages;
     private int bytes;
     private long popTimeMsMin;
@@ -41,12 +42,18 @@ final class PopAttempt {
      * @param from the first offset that is read
      * @param to behind the last
      * @param unsettled in ordered POP what is given again, in place of what comes next
+     * @param isRepeat whether a client repeats its request, which does not count as a retry
      */
     record Range(
-            Source source, @Nullable Long known, long from, long to, List<PopDelivery> unsettled) {
+            Source source,
+            @Nullable Long known,
+            long from,
+            long to,
+            List<PopDelivery> unsettled,
+            boolean isRepeat) {
 
         static Range ahead(Source source, @Nullable Long known, long from, long to) {
-            return new Range(source, known, from, to, List.of());
+            return new Range(source, known, from, to, List.of(), false);
         }
 
         /** A group that was never there begins there, and is given nothing yet. */
@@ -54,9 +61,14 @@ final class PopAttempt {
             return ahead(source, null, from, from);
         }
 
-        static Range again(Source source, @Nullable Long known, List<PopDelivery> unsettled) {
+        static Range again(
+                Source source,
+                @Nullable Long known,
+                List<PopDelivery> unsettled,
+                boolean isRepeat) {
             long first = unsettled.getFirst().receipt().offset();
-            return new Range(source, known, first, known == null ? first : known, unsettled);
+            return new Range(
+                    source, known, first, known == null ? first : known, unsettled, isRepeat);
         }
 
         QueueKey key() {
@@ -112,6 +124,11 @@ final class PopAttempt {
         return parts;
     }
 
+    /** Returns the open deliveries that this response repeats; they are in no part. */
+    List<PopDelivery> repeated() {
+        return repeated;
+    }
+
     int messages() {
         return messages;
     }
@@ -154,15 +171,21 @@ final class PopAttempt {
                             limits((int) Math.min(SCANNED_MAX, range.to - range.from)),
                             range.source.isRetry ? tags -> true : poll.command().tags(),
                             (offset, message) -> {
-                                if (range.source.isRetry || poll.command().wants(message)) {
-                                    take(range.source, offset, 0, message);
-                                    offsets.add(offset);
+                                if (!wants(range.source, message)) {
+                                    return false;
                                 }
-                                return true;
+                                take(range.source, offset, 0, message);
+                                return offsets.add(offset);
                             });
             next = read.nextOffset();
         }
         parts.add(new PopCodec.Part(range.key(), next, offsets));
+    }
+
+    private boolean wants(Source source, ByteBuffer message) {
+        return source.isRetry
+                ? poll.command().wantsRetry(source.topic.name(), message)
+                : poll.command().wants(message);
     }
 
     private void readAgain(QueueIndex queue, Range range) {
@@ -177,6 +200,10 @@ final class PopAttempt {
                     limits(1),
                     tags -> true,
                     (offset, message) -> {
+                        if (range.isRepeat) {
+                            take(range.source, offset, delivery.attempts() - 1, message);
+                            return repeated.add(delivery);
+                        }
                         take(range.source, offset, delivery.attempts(), message);
                         return offsets.add(offset);
                     });

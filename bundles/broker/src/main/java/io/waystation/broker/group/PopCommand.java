@@ -22,7 +22,8 @@ public abstract class PopCommand implements Completion {
     /**
      * What is asked for.
      *
-     * @param retryTopic where messages of this topic and group come back; need not be there
+     * @param retryTopic the retry topic of feature level 1, which is read as well as that of level
+     *     2
      * @param queueId of the topic, or {@link #ANY_QUEUE}
      * @param messagesMax at least 1
      * @param bytesMax of all messages but the first
@@ -63,6 +64,24 @@ public abstract class PopCommand implements Completion {
     /** Once completed: how many more messages there are to be had. */
     public final long remaining() {
         return remaining;
+    }
+
+    /**
+     * Returns the id with which a client repeats an ordered request whose response was lost, or an
+     * empty string.
+     */
+    protected String attemptId() {
+        return "";
+    }
+
+    /** Returns whether it takes no messages, and is committed as soon as there are any. */
+    protected boolean isNotification() {
+        return false;
+    }
+
+    /** Returns whether it wants a message of a retry topic; called where {@link #take} runs. */
+    protected boolean wantsRetry(String retryTopic, ByteBuffer message) {
+        return true;
     }
 
     /** Which messages of the topic it wants, by the hash of their tags. */

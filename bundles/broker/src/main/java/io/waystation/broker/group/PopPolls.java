@@ -28,10 +28,26 @@ final class PopPolls {
     private int count;
 
     /** Polls of a kind can be answered with the same messages. */
-    record Kind(String group, String topic, String retryTopic, int queueId) {
+    record Kind(
+            String group,
+            String topic,
+            String retryTopic,
+            int queueId,
+            boolean isOrdered,
+            boolean isNotification) {
+        List<String> topics() {
+            return List.of(topic, retryTopic, Names.popRetryTopicV2(group, topic));
+        }
+
         static Kind of(PopCommand command) {
             PopCommand.Wanted wanted = command.wanted();
-            return new Kind(wanted.group(), wanted.topic(), wanted.retryTopic(), wanted.queueId());
+            return new Kind(
+                    wanted.group(),
+                    wanted.topic(),
+                    wanted.retryTopic(),
+                    wanted.queueId(),
+                    wanted.isOrdered(),
+                    command.isNotification());
         }
     }
 
@@ -61,8 +77,9 @@ final class PopPolls {
         }
         Kind kind = Kind.of(poll.command);
         waiting.computeIfAbsent(kind, k -> new ArrayDeque<>()).addLast(poll);
-        byTopic.computeIfAbsent(kind.topic, t -> new LinkedHashSet<>()).add(kind);
-        byTopic.computeIfAbsent(kind.retryTopic, t -> new LinkedHashSet<>()).add(kind);
+        for (String topic : kind.topics()) {
+            byTopic.computeIfAbsent(topic, t -> new LinkedHashSet<>()).add(kind);
+        }
         count++;
         return true;
     }
@@ -124,8 +141,7 @@ final class PopPolls {
     private void forgetIfEmpty(Kind kind, ArrayDeque<Poll> polls) {
         if (polls.isEmpty()) {
             waiting.remove(kind);
-            forget(kind.topic, kind);
-            forget(kind.retryTopic, kind);
+            kind.topics().forEach(topic -> forget(topic, kind));
         }
     }
 

@@ -55,6 +55,9 @@ final class PopReader {
     private final Map<QueueKey, PopAttempt> claims = new HashMap<>();
     private final Set<PopPolls.Kind> woken = new LinkedHashSet<>();
 
+    /** The attempt id of the last ordered delivery from each queue that has open deliveries. */
+    private final Map<QueueKey, String> attemptIds = new HashMap<>();
+
     /**
      * @param acknowledgements writes those that have come
      */
@@ -104,6 +107,26 @@ final class PopReader {
         }
     }
 
+    /** Wakes the polls that an applied delivery, acknowledgement or reset may have unblocked. */
+    void changed(QueueKey key, boolean isReset) {
+        if (attemptIds.containsKey(key)) {
+            PopQueue queue = state.pops().find(key);
+            if (queue == null || queue.deliveries().isEmpty()) {
+                attemptIds.remove(key);
+            }
+        }
+        TopicSettings topic =
+                polls.isEmpty() ? null : state.topic((int) (key.queue() >>> Integer.SIZE));
+        if (topic == null) {
+            return;
+        }
+        for (PopPolls.Kind kind : polls.of(topic.name())) {
+            if ((isReset || kind.isOrdered()) && kind.group().equals(key.group())) {
+                wake(List.of(kind));
+            }
+        }
+    }
+
     /** Answers those who have waited long enough. */
     void expirePolls() {
         polls.expire(command -> command.nothing(false));
@@ -112,6 +135,7 @@ final class PopReader {
     /** Mastership ends. */
     void stop(Refusal refusal) {
         claims.clear();
+        attemptIds.clear();
         woken.clear();
         polls.drain(command -> command.refused(refusal));
     }
@@ -153,7 +177,22 @@ final class PopReader {
         } else if (pipeline.isFull()) {
             command.refused(busy("too much waits to be committed"));
         } else {
-            advance(new PopAttempt(poll, clock.monotonicNs(), sources(command.wanted(), topic)));
+            PopAttempt attempt =
+                    new PopAttempt(poll, clock.monotonicNs(), sources(command.wanted(), topic));
+            if (command.isNotification()) {
+                notifyOrHold(attempt);
+            } else {
+                advance(attempt);
+            }
+        }
+    }
+
+    private void notifyOrHold(PopAttempt attempt) {
+        if (attempt.sources().stream().allMatch(source -> range(attempt, source) == null)) {
+            hold(attempt);
+        } else {
+            attempt.poll().command().committed();
+            wake(List.of(PopPolls.Kind.of(attempt.poll().command())));
         }
     }
 
@@ -162,11 +201,19 @@ final class PopReader {
         if (wanted.queueId() != PopCommand.ANY_QUEUE) {
             own.removeIf(source -> source.queueId() != wanted.queueId());
         }
-        TopicSettings retryTopic = state.topic(wanted.retryTopic());
-        if (wanted.isOrdered() || retryTopic == null) {
+        List<Source> retries = new ArrayList<>();
+        for (String name :
+                List.of(
+                        wanted.retryTopic(),
+                        Names.popRetryTopicV2(wanted.group(), wanted.topic()))) {
+            TopicSettings retryTopic = state.topic(name);
+            if (retryTopic != null && !wanted.isOrdered()) {
+                retries.addAll(sources(wanted.group(), retryTopic, true));
+            }
+        }
+        if (retries.isEmpty()) {
             return own;
         }
-        List<Source> retries = sources(wanted.group(), retryTopic, true);
         boolean isRetryFirst = random.nextInt(RETRY_FIRST_ONE_IN) == 0;
         List<Source> all = new ArrayList<>(isRetryFirst ? retries : own);
         all.addAll(isRetryFirst ? own : retries);
@@ -249,7 +296,9 @@ final class PopReader {
                 return null;
             }
             if (given != null && !given.deliveries().isEmpty()) {
-                return again(source, List.copyOf(given.deliveries()), queue.minOffset());
+                boolean isRepeat =
+                        attempt.poll().command().attemptId().equals(attemptIds.get(source.key()));
+                return again(source, List.copyOf(given.deliveries()), queue.minOffset(), isRepeat);
             }
         }
         if (from >= next) {
@@ -263,20 +312,21 @@ final class PopReader {
     }
 
     /** In ordered POP: what is unsettled is given again before anything else, when it is over. */
-    private @Nullable Range again(Source source, List<PopDelivery> unsettled, long min) {
+    private @Nullable Range again(
+            Source source, List<PopDelivery> unsettled, long min, boolean isRepeat) {
         boolean isBlocked = false;
         for (PopDelivery delivery : unsettled) {
             if (overlay.isDeliveryAhead(delivery.receipt())
-                    || !state.pops().schedule().isOver(delivery)) {
+                    || (!isRepeat && !state.pops().schedule().isOver(delivery))) {
                 return null;
             }
-            boolean isDead = delivery.attempts() > retriesMax(source.key().group());
+            boolean isDead = !isRepeat && delivery.attempts() > retriesMax(source.key().group());
             if (isDead || delivery.receipt().offset() < min) {
                 expired.accept(new PopExpired(delivery.receipt(), true, true));
                 isBlocked = true;
             }
         }
-        return isBlocked ? null : Range.again(source, known(source.key()), unsettled);
+        return isBlocked ? null : Range.again(source, known(source.key()), unsettled, isRepeat);
     }
 
     private int retriesMax(String group) {
@@ -359,6 +409,9 @@ final class PopReader {
                 batch.beginEntry(EntryKind.POP_DELIVERY, EntryCodec.VERSION, length), terms, parts);
         batch.endEntry();
         parts.forEach(part -> overlay.putPopNext(part.key(), part.next(), position));
+        if (wanted.isOrdered()) {
+            recordOrdered(attempt, terms, batch);
+        }
         command.given(terms.popTimeMs(), remaining(attempt));
         if (attempt.messages() == 0) {
             hold(attempt);
@@ -371,6 +424,23 @@ final class PopReader {
         }
         if (command.remaining() > 0) {
             wake(List.of(PopPolls.Kind.of(command)));
+        }
+    }
+
+    private void recordOrdered(PopAttempt attempt, PopCodec.Terms terms, BatchBuilder batch) {
+        String id = attempt.poll().command().attemptId();
+        for (PopCodec.Part part : attempt.parts()) {
+            if (!part.offsets().isEmpty()) {
+                attemptIds.compute(part.key(), (key, before) -> id.isEmpty() ? null : id);
+            }
+        }
+        for (PopDelivery delivery : attempt.repeated()) {
+            if (overlay.delivery(delivery.receipt()) != null) {
+                PopWriter.putInvisible(
+                        batch,
+                        overlay,
+                        delivery.again(terms.popTimeMs(), terms.invisibleMs(), false));
+            }
         }
     }
 

@@ -23,6 +23,12 @@ final class PopState {
     private final Map<ModeKey, RequestMode> modes = new ConcurrentHashMap<>();
     private final PopSchedule schedule = new PopSchedule();
     private int deliveryCount;
+    private Listener listener = (key, isReset) -> {};
+
+    /** Notified while an entry is applied that changes the open deliveries of a queue. */
+    interface Listener {
+        void changed(QueueKey key, boolean isReset);
+    }
 
     /** Takes the offsets of consumer groups that follow. */
     interface Offsets {
@@ -33,6 +39,10 @@ final class PopState {
 
     PopState(Offsets offsets) {
         this.offsets = offsets;
+    }
+
+    void listen(Listener newListener) {
+        listener = newListener;
     }
 
     /** Reads what was applied before. */
@@ -98,6 +108,7 @@ final class PopState {
     /** Somebody has said where a group is in a queue: POP goes on from there. */
     void reset(QueueKey key, StateChanges changes) {
         PopQueue queue = queues.remove(key);
+        listener.changed(key, true);
         if (queue == null) {
             return;
         }
@@ -230,6 +241,7 @@ final class PopState {
 
     private void tellOffset(QueueKey key, StateChanges changes) {
         offsets.put(key, queue(key).settledTo(), changes);
+        listener.changed(key, false);
     }
 
     private PopQueue queue(QueueKey key) {

@@ -48,13 +48,17 @@ final class PopWriter {
             return;
         }
         long popTimeMs = Math.max(clock.wallMs(), receipt.popTimeMs() + 1);
-        PopDelivery next = delivery.again(popTimeMs, invisibleMs, suspends);
+        putInvisible(batch, overlay, delivery.again(popTimeMs, invisibleMs, suspends));
+        pipeline.complete(reply.with(popTimeMs));
+    }
+
+    static void putInvisible(BatchBuilder batch, Overlay overlay, PopDelivery next) {
         long position = batch.nextPosition();
+        int length = PopCodec.invisibleLength(next.receipt().group());
         PopCodec.putInvisible(
                 batch.beginEntry(EntryKind.POP_INVISIBLE, EntryCodec.VERSION, length), next);
         batch.endEntry();
-        overlay.putDelivery(receipt, next, position);
-        pipeline.complete(reply.with(popTimeMs));
+        overlay.putDelivery(next.receipt(), next, position);
     }
 
     /** Writes a message that takes the place of a delivery, unless that is settled by then. */

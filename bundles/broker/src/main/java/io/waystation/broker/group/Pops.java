@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -25,10 +24,6 @@ public final class Pops {
     /** Deliveries are looked at no more often than this. */
     private static final long STEP_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Of messages that take the place of others and are not written yet. */
-    private static final long REPLACING_BYTES_MAX = 16L << 20;
-
-    private final AtomicLong replacingBytes = new AtomicLong();
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final Posts posts;
@@ -55,6 +50,7 @@ public final class Pops {
         this.state = state.pops();
         acknowledgements = new PopAcknowledgements(overlay, pipeline, executor, posts);
         reader = new PopReader(state, store, overlay, pipeline, around, acknowledgements::write);
+        this.state.listen(reader::changed);
         writer = new PopWriter(state, overlay, pipeline, sends, clock);
     }
 
@@ -87,26 +83,15 @@ public final class Pops {
 
     /**
      * Stores a message in the place of one that was not acknowledged in time. Refused when that was
-     * acknowledged meanwhile, or when too many such messages wait.
+     * acknowledged meanwhile. The caller limits the bytes in flight.
      */
     public void replace(PopReceipt receipt, SendCommand message) {
-        long bytes = message.bytes();
-        Consumer<Refusal> refused =
-                refusal -> {
-                    replacingBytes.addAndGet(-bytes);
-                    message.refused(refusal);
-                };
-        if (replacingBytes.addAndGet(bytes) > REPLACING_BYTES_MAX) {
-            refused.accept(new Refusal(Refusal.Reason.BUSY, "too many messages come again"));
-            return;
-        }
         posts.post(
                 () -> {
                     acknowledgements.write();
                     writer.replace(receipt, message);
-                    replacingBytes.addAndGet(-bytes);
                 },
-                refused);
+                message::refused);
     }
 
     /** Says how a group asks for the messages of a topic. */

@@ -34,6 +34,9 @@ public record TopicSettings(
     /** Made by a first send; whoever changes it by a command says where it is from then on. */
     public static final int AUTOMATIC = TopicRoute.AUTOMATIC;
 
+    /** These bits of the permissions hold the message type. Earlier releases ignore them. */
+    public static final int MESSAGE_TYPE = 0xF00;
+
     public static final int QUEUES_MAX = 1024;
 
     public boolean isReadable() {

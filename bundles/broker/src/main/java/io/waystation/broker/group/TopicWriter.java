@@ -72,6 +72,10 @@ final class TopicWriter {
             pipeline.completeLater(completion);
             return;
         }
+        // A new topic of this name must not inherit the retries.
+        for (TopicSettings retries : overlay.popRetryTopics(name)) {
+            write(pipeline.open(length(retries.name())), retries, true);
+        }
         write(pipeline.open(length(name)), topic, true);
         pipeline.complete(completion);
     }

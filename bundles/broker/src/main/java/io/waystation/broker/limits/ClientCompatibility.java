@@ -4,6 +4,7 @@ import io.waystation.wire.Language;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.Serialization;
 import io.waystation.wire.message.MessageWriter;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
@@ -16,9 +17,26 @@ import java.util.Arrays;
 /** Adapts responses that a client would misread at the cost of messages. Thread-safe. */
 public final class ClientCompatibility {
     private static final int VERSION_5_0_0 = 413;
+    private static final int VERSION_5_3_0 = 473;
     private static final int GO = Language.number("GO");
 
     private ClientCompatibility() {}
+
+    /** Returns a code for overload that the client retries; only Java from 5.3 retries code 2. */
+    public static int busyCode(RemotingCommand request) {
+        return request.language() == Language.JAVA && request.version() >= VERSION_5_3_0
+                ? ResponseCode.SYSTEM_BUSY
+                : ResponseCode.SERVICE_NOT_AVAILABLE;
+    }
+
+    /**
+     * Returns whether a request has the header of Waystation's own client. RocketMQ's client has
+     * the same one only in version 5.3.3 with the optional binary header.
+     */
+    public static boolean isOwnClient(RemotingCommand request) {
+        return request.serialization() == Serialization.BINARY
+                && request.version() == RemotingCommand.VERSION;
+    }
 
     /** Reports a temporary failure in a form that makes the client try again. */
     public static void fail(

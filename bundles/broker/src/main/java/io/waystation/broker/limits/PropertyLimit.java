@@ -26,6 +26,9 @@ public final class PropertyLimit {
                     PropertyName.ORIGIN_MESSAGE_ID,
                     PropertyName.RETRY_TOPIC);
 
+    /** More than any one optional property takes. */
+    private static final int OPTIONAL_BYTES_MAX = 512;
+
     private PropertyLimit() {}
 
     /**
@@ -46,6 +49,11 @@ public final class PropertyLimit {
                     "the properties have %d bytes, more than the %d allowed"
                             .formatted(properties.remaining(), allowed));
         }
+    }
+
+    /** Returns whether the properties are so large that {@link #fit} may have left one out. */
+    public static boolean mayLackOptional(ByteBuffer properties) {
+        return properties.remaining() > BYTES_MAX - OPTIONAL_BYTES_MAX;
     }
 
     /** Includes the separator that the preceding property may lack. */

@@ -152,7 +152,9 @@ public final class Broker implements AutoCloseable {
                             node.routes(),
                             readers,
                             traffic,
-                            clients);
+                            clients,
+                            environment.features(),
+                            timers);
             pulls = new PullProcessor(context, sessions);
             pops = new PopProcessor(context, sessions);
             redelivery = new PopRedelivery(context);
@@ -432,6 +434,7 @@ public final class Broker implements AutoCloseable {
         public void onNotMaster() {
             LOG.info("No longer master of group {}", options.group());
             routes.notMaster();
+            sessions.resets().clear();
             jmsHome.stop();
             jms.stop();
         }
@@ -470,6 +473,7 @@ public final class Broker implements AutoCloseable {
         @Override
         public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> gone) {
             automaticTopics.deleted(gone);
+            sessions.addedQueues().topicsChanged(changed, gone);
             routes.topics(changed, gone);
             gone.forEach(topic -> traffic.forget(topic.name()));
         }

@@ -1,5 +1,6 @@
 package io.waystation.broker.node;
 
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.admin.BacklogProcessor;
 import io.waystation.broker.remoting.admin.MemberProcessor;
@@ -34,6 +35,7 @@ import io.waystation.wire.net.RequestHandler;
 
 /** Which request goes where. On I/O threads. */
 final class BrokerRequests implements RequestHandler {
+    private final String group;
     private final SendProcessor sends;
     private final PullProcessor pulls;
     private final OffsetProcessor offsets;
@@ -66,6 +68,7 @@ final class BrokerRequests implements RequestHandler {
             ReplicationProcessor replication,
             JmsProcessor jms) {
         this.jms = jms;
+        this.group = context.group();
         this.sends = sends;
         this.transactions = transactions;
         this.recalls = new RecallProcessor(context);
@@ -90,6 +93,17 @@ final class BrokerRequests implements RequestHandler {
 
     @Override
     public void handle(RemotingChannel channel, RemotingCommand request) {
+        if (namesAnotherGroup(request)) {
+            ClientCompatibility.fail(
+                    channel,
+                    request,
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "this port belongs to broker group "
+                            + group
+                            + ", but the request names another; if the client uses the VIP channel,"
+                            + " turn it off");
+            return;
+        }
         try {
             JmsOperation operation = JmsOperation.of(request.code());
             if (operation == null) {
@@ -104,6 +118,13 @@ final class BrokerRequests implements RequestHandler {
             }
             channel.respond(request.response(e.responseCode(), String.valueOf(e.getMessage())));
         }
+    }
+
+    /** The VIP port of one group can be the main port of another. */
+    private boolean namesAnotherGroup(RemotingCommand request) {
+        // The short send header calls the field "n".
+        String named = request.optionalText(request.has("n") ? "n" : "bname", "");
+        return !named.isEmpty() && !named.equals(group);
     }
 
     private void dispatch(RemotingChannel channel, RemotingCommand request) {
@@ -134,6 +155,7 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.VIEW_MESSAGE_BY_ID -> messages.view(channel, request);
             case RequestCode.QUERY_MESSAGE -> messages.query(channel, request);
             case RequestCode.POP_MESSAGE -> pops.pop(channel, request);
+            case RequestCode.NOTIFICATION -> pops.notification(channel, request);
             case RequestCode.ACK_MESSAGE -> pops.acknowledge(channel, request);
             case RequestCode.BATCH_ACK_MESSAGE -> pops.acknowledgeBatch(channel, request);
             case RequestCode.CHANGE_MESSAGE_INVISIBLETIME -> pops.changeInvisible(channel, request);

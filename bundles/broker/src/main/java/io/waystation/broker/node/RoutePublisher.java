@@ -146,7 +146,7 @@ public final class RoutePublisher {
                 topic.name(),
                 topic.readQueues(),
                 topic.writeQueues(),
-                topic.permissions(),
+                topic.permissions() & ~TopicSettings.MESSAGE_TYPE,
                 topic.systemFlag());
     }
 }

@@ -1,6 +1,7 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.group.site.SiteFence;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -18,7 +19,8 @@ public record SiteFilter(SiteFence fence, BrokerRequests next) implements Reques
         if (obstacle == null || isServedEverywhere(request.code())) {
             next.handle(channel, request);
         } else {
-            channel.respond(request.response(ResponseCode.SERVICE_NOT_AVAILABLE, obstacle));
+            ClientCompatibility.fail(
+                    channel, request, ResponseCode.SERVICE_NOT_AVAILABLE, obstacle);
         }
     }
 

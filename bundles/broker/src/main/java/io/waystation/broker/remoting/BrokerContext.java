@@ -8,7 +8,9 @@ import io.waystation.broker.group.Names;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.stats.Traffic;
+import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
@@ -38,7 +40,9 @@ public record BrokerContext(
         RouteRegistry routes,
         ReaderPool readers,
         Traffic traffic,
-        SeenClients clients) {
+        SeenClients clients,
+        ClusterFeatures features,
+        SerialExecutor timers) {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerContext.class);
 
     public GroupView view() {

@@ -3,16 +3,13 @@ package io.waystation.broker.remoting;
 import io.waystation.broker.group.GroupSetup;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
-import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
-
 /**
  * When a message asks to be delivered: by a delay level, which goes first, after a time, or at a
- * time. Once it waits the properties that say so have done their work.
+ * time. Consumers see these properties, so a forwarded message can carry a time that has passed.
  */
 public final class DeliveryTime {
     /** At once. */
@@ -22,7 +19,7 @@ public final class DeliveryTime {
 
     /**
      * @param nowMs wall time
-     * @return ms since 1970, or {@link #NOW}; may be past
+     * @return ms since 1970, or {@link #NOW}
      * @throws WireException (13) when it is not a time, or too far ahead
      */
     public static long of(PropertyScan scan, long nowMs, GroupSetup.Pending rules) {
@@ -37,7 +34,7 @@ public final class DeliveryTime {
                             + rules.delayMsMax() / 86_400_000
                             + " days from now at the latest");
         }
-        return atMs;
+        return atMs > nowMs ? atMs : NOW;
     }
 
     private static long timer(PropertyScan scan, long nowMs) {
@@ -51,13 +48,7 @@ public final class DeliveryTime {
         }
         return scan.deliverAt() != null
                 ? number(PropertyName.TIMER_DELIVER_MS, scan.deliverAt(), 1)
-                : startDeliverTime(scan, nowMs);
-    }
-
-    /** Consumers see this property, so a forwarded message can carry a time that has passed. */
-    private static long startDeliverTime(PropertyScan scan, long nowMs) {
-        long atMs = number(PropertyScan.START_DELIVER_TIME, scan.startDeliverTime(), 1);
-        return atMs > nowMs ? atMs : NOW;
+                : number(PropertyScan.START_DELIVER_TIME, scan.startDeliverTime(), 1);
     }
 
     /** The number in a property, in a unit; at most half of what fits, so that it can be added. */
@@ -72,17 +63,6 @@ public final class DeliveryTime {
         } catch (NumberFormatException e) {
             throw illegal(property + " is not a number");
         }
-    }
-
-    /** The properties without those that have done their work. */
-    public static ByteBuffer without(ByteBuffer properties) {
-        return new PropertiesWriter()
-                .load(properties)
-                .remove(PropertyName.DELAY)
-                .remove(PropertyName.TIMER_DELAY_SEC)
-                .remove(PropertyName.TIMER_DELAY_MS)
-                .remove(PropertyName.TIMER_DELIVER_MS)
-                .view();
     }
 
     private static WireException illegal(String what) {

@@ -2,6 +2,7 @@ package io.waystation.broker.remoting;
 
 import io.waystation.broker.group.Completion;
 import io.waystation.broker.group.Refusal;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.net.RemotingChannel;
@@ -30,7 +31,11 @@ public final class Refusals {
     }
 
     public static RemotingCommand response(RemotingCommand request, Refusal refusal) {
-        return request.response(code(refusal.reason()), refusal.text());
+        int code =
+                refusal.reason() == Refusal.Reason.BUSY
+                        ? ClientCompatibility.busyCode(request)
+                        : code(refusal.reason());
+        return request.response(code, refusal.text());
     }
 
     /** Answers a request with success when a command is carried out. */

@@ -1,5 +1,6 @@
 package io.waystation.broker.stats;
 
+import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 
 /** How often something happened: in all, and lately by samples. Thread-safe. */
@@ -60,6 +61,16 @@ public final class Series {
 
     public synchronized long lastDay() {
         return total() - oldest(byHour, samples(ticks, TICKS_PER_TEN_MINUTES * TEN_MINUTES));
+    }
+
+    /** Returns the rates per second of the last ten seconds, minute and ten minutes. */
+    String rates() {
+        return String.format(
+                Locale.ROOT,
+                "%.2f %.2f %.2f",
+                (double) lastTick() / Traffic.TICK_S,
+                lastMinute() / 60.0,
+                lastTenMinutes() / 600.0);
     }
 
     private static int samples(int ticks, int every) {

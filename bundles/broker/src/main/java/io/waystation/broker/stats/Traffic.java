@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,12 @@ public final class Traffic {
     private final LatencyHistogram sendLatencies = new LatencyHistogram();
     private final Map<String, Series> inByTopic = new ConcurrentHashMap<>();
     private final Map<String, Series> outByReader = new ConcurrentHashMap<>();
+    private final Map<String, Series> bytesByTopic = new ConcurrentHashMap<>();
+    private final Map<String, Series> bytesByReader = new ConcurrentHashMap<>();
+    private final Map<String, Series> sentBackByReader = new ConcurrentHashMap<>();
+    private final List<Map<String, Series>> tables =
+            List.of(inByTopic, outByReader, bytesByTopic, bytesByReader, sentBackByReader);
+    private final RequestStatistics requests = new RequestStatistics();
     private volatile Days days;
 
     /**
@@ -52,25 +59,48 @@ public final class Traffic {
     /**
      * @param waitedNs from the request to its acknowledgement
      */
-    public void stored(String topic, int messages, long waitedNs) {
+    public void stored(String topic, int messages, long bytes, long waitedNs) {
+        requests.sent(bytes, waitedNs);
+        count(bytesByTopic, topic, bytes);
         in.add(messages);
         sendLatencies.record(waitedNs);
         waitedUs.add(TimeUnit.NANOSECONDS.toMicros(waitedNs) * messages);
         count(inByTopic, topic, messages);
     }
 
-    public void read(String topic, String group, int messages) {
+    public void read(String topic, String group, int messages, long bytes) {
+        String reader = reader(topic, group);
         out.add(messages);
-        count(outByReader, reader(topic, group), messages);
+        requests.fetched(true);
+        count(outByReader, reader, messages);
+        count(bytesByReader, reader, bytes);
     }
 
-    private static void count(Map<String, Series> table, String key, int messages) {
+    /** Counts a pull or POP request that found no messages. */
+    public void missed() {
+        requests.fetched(false);
+    }
+
+    public void sentBack(String topic, String group) {
+        count(sentBackByReader, reader(topic, group), 1);
+    }
+
+    /** Adds rates, sizes and latencies under the keys of RocketMQ's runtime information. */
+    public void addTo(Map<String, String> table) {
+        table.put("putTps", in.rates());
+        table.put("getTransferredTps", out.rates());
+        // As 4.x spells it.
+        table.put("getTransferedTps", out.rates());
+        requests.addTo(table, in.total());
+    }
+
+    private static void count(Map<String, Series> table, String key, long amount) {
         Series series = table.get(key);
         if (series == null && table.size() < SERIES_MAX) {
             series = table.computeIfAbsent(key, name -> new Series());
         }
         if (series != null) {
-            series.add(messages);
+            series.add(amount);
         }
     }
 
@@ -80,8 +110,8 @@ public final class Traffic {
         in.tick();
         out.tick();
         waitedUs.tick();
-        inByTopic.values().forEach(Series::tick);
-        outByReader.values().forEach(Series::tick);
+        requests.tick();
+        tables.forEach(table -> table.values().forEach(Series::tick));
         LocalDate today = today();
         Days before = days;
         if (!today.equals(before.today)) {
@@ -91,9 +121,11 @@ public final class Traffic {
 
     public void forget(String topic) {
         zones.forget(topic);
-        inByTopic.remove(topic);
+
         String prefix = reader(topic, "");
-        outByReader.keySet().removeIf(reader -> reader.startsWith(prefix));
+        for (Map<String, Series> table : tables) {
+            table.keySet().removeIf(key -> key.equals(topic) || key.startsWith(prefix));
+        }
     }
 
     /** By zones of clients. */
@@ -124,18 +156,22 @@ public final class Traffic {
         return waitedUs.lastTick() / US_PER_MS / Math.max(1, in.lastTick());
     }
 
-    /** Messages stored in a topic; null when there were none. */
-    public @Nullable Series in(String topic) {
-        return inByTopic.get(topic);
-    }
-
     /**
-     * Messages that a consumer group got from a topic; null when there were none.
+     * Returns a statistic by its RocketMQ name, or null if nothing was counted.
      *
-     * @param reader {@code topic@group}
+     * @param key a topic, or {@code topic@group}
      */
-    public @Nullable Series out(String reader) {
-        return outByReader.get(reader);
+    public @Nullable Series series(String name, String key) {
+        return switch (name) {
+            case "TOPIC_PUT_NUMS" -> inByTopic.get(key);
+            case "TOPIC_PUT_SIZE" -> bytesByTopic.get(key);
+            case "GROUP_GET_NUMS" -> outByReader.get(key);
+            case "GROUP_GET_SIZE" -> bytesByReader.get(key);
+            case "SNDBCK_PUT_NUMS" -> sentBackByReader.get(key);
+            case "BROKER_PUT_NUMS" -> in;
+            case "BROKER_GET_NUMS" -> out;
+            default -> null;
+        };
     }
 
     /** Messages stored in a topic, on the average of the last ten seconds. */

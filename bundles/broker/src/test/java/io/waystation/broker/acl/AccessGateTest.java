@@ -80,6 +80,7 @@ final class AccessGateTest {
                     RequestCode.UNLOCK_BATCH_MQ,
                     RequestCode.CONSUMER_SEND_MSG_BACK,
                     RequestCode.POP_MESSAGE,
+                    RequestCode.NOTIFICATION,
                     RequestCode.ACK_MESSAGE,
                     RequestCode.BATCH_ACK_MESSAGE,
                     RequestCode.CHANGE_MESSAGE_INVISIBLETIME,

@@ -150,9 +150,11 @@ final class PopTest extends PopFixture {
         group.engine.updateOffsets(
                 "g", new long[] {queue()}, new long[] {1}, group.completion("offset"));
         // Decided before the new offset is committed, and still from there on.
-        group.engine.pops().pop(new PopProbe(PopProbe.wanted(1, INVISIBLE_MS, 0), group.told));
+        PopProbe next = new PopProbe(PopProbe.wanted(1, INVISIBLE_MS, 0), group.told);
+        group.engine.pops().pop(next);
         group.executor.run();
-        assertEquals("got b c", pop(32).end);
+        assertEquals("got b", next.end);
+        assertEquals("got c", pop(32).end);
         group.takeTold();
         acknowledge(before.receipts());
         assertEquals(List.of("settled refused RECEIPT_UNKNOWN"), group.takeTold());

@@ -96,6 +96,7 @@ final class AdministrationTest {
         tool.call(reset("G", 0, true)).release();
         assertCode(0, member.call(commit("G", 4)));
         assertEquals(0, committed("G"));
+        assertCode(21, member.call(BrokerFixture.pull("G", "T", 0, 4)));
         assertCode(0, member.call(commit("G", 0)));
         assertCode(0, member.call(commit("G", 1)));
         assertEquals(1, committed("G"));

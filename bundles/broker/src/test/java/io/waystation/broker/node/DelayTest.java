@@ -14,7 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.node.BrokerFixture.Client;
 import io.waystation.broker.remoting.DelayLevels;
-import io.waystation.broker.remoting.DeliveryTime;
 import io.waystation.spi.WaystationException;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
@@ -26,10 +25,9 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Delay levels, times of delivery, recalls, as they come over the wire. */
 final class DelayTest {
@@ -44,7 +42,7 @@ final class DelayTest {
         assertCode(0, client.call(send("T", 1, "a", property("DELAY", "2") + property("A", "b"))));
         StoredMessage message = awaited(1, 0);
         assertTrue(message.storeTimestamp() >= sentMs + BrokerFixture.PENDING.levelMs(2));
-        assertNull(message.property("DELAY"));
+        assertEquals("2", message.property("DELAY"));
         assertEquals("b", message.property("A"));
         assertEquals("DefaultCluster", message.property("CLUSTER"));
     }
@@ -63,9 +61,11 @@ final class DelayTest {
             StoredMessage message = awaited(queue, 0);
             long waitedMs = message.storeTimestamp() - nowMs;
             assertTrue(waitedMs >= delaysMs[queue], "queue " + queue + " after " + waitedMs);
-            assertNull(message.property("TIMER_DELAY_SEC"));
-            assertNull(message.property("TIMER_DELAY_MS"));
-            assertNull(message.property("TIMER_DELIVER_MS"));
+            assertEquals(
+                    1,
+                    Stream.of("TIMER_DELAY_SEC", "TIMER_DELAY_MS", "TIMER_DELIVER_MS")
+                            .filter(name -> message.property(name) != null)
+                            .count());
         }
     }
 
@@ -133,18 +133,6 @@ final class DelayTest {
                 List.of(1_000L, 120_000L, 10_800_000L, 345_600_000L),
                 DelayLevels.parse(" 1s 2m  3h 4d "));
         Assertions.assertThrows(WaystationException.class, () -> DelayLevels.parse("1s 2x"));
-    }
-
-    @Test
-    void leavesOtherPropertiesAlone() {
-        ByteBuffer properties =
-                ByteBuffer.wrap(
-                        (property("DELAYED", "1") + property("DELAY", "1"))
-                                .getBytes(StandardCharsets.UTF_8));
-        ByteBuffer left = DeliveryTime.without(properties);
-        byte[] bytes = new byte[left.remaining()];
-        left.get(bytes);
-        assertEquals(property("DELAYED", "1"), new String(bytes, StandardCharsets.UTF_8));
     }
 
     private String sendRecallable(String body) throws Exception {

@@ -99,11 +99,11 @@ final class PopRequestTest {
         assertEquals("A", again.property("TAGS"));
         assertEquals(String.valueOf(first.popTimeMs()), again.property("1ST_POP_TIME"));
         PopCheck check = PopCheck.decode(receipt(again));
-        assertEquals(PopCheck.RETRY, check.retryMark());
+        assertEquals(PopCheck.RETRY_V2, check.retryMark());
         assertEquals("broker-a", check.brokerName());
         assertEquals(again.queueOffset(), check.offset());
         assertEquals(1, offset(1));
-        assertCode(0, client.call(acknowledge("%RETRY%g_T", 0, receipt(again), check.offset())));
+        assertCode(0, client.call(acknowledge("%RETRY%g+T", 0, receipt(again), check.offset())));
         assertCode(ResponseCode.NO_MESSAGE, client.call(acknowledge("T", 1, receipt(first, 0), 0)));
     }
 

@@ -9,7 +9,6 @@ import static io.waystation.broker.node.BrokerFixture.pull;
 import static io.waystation.broker.node.BrokerFixture.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.node.BrokerFixture.Client;
@@ -72,7 +71,7 @@ final class RetryAndLockTest {
                 send("%RETRY%g", 0, "body", property("DELAY", "4") + property("A", "b"));
         assertCode(0, client.call(retry.remove("j").add("j", 2).add("l", 2)));
         StoredMessage stored = awaited("%RETRY%g", 0);
-        assertNull(stored.property("DELAY"));
+        assertEquals("4", stored.property("DELAY"));
         assertEquals("b", stored.property("A"));
         assertEquals(2, stored.reconsumeTimes());
         RemotingCommand last = send("%RETRY%g", 0, "dead", property("DELAY", "5"));

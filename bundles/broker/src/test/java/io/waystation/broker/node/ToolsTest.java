@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.broker.node.BrokerFixture.Client;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
+import io.waystation.wire.Serialization;
 import io.waystation.wire.body.ClientConnection;
 import io.waystation.wire.body.ConsumeOffset;
 import io.waystation.wire.body.ConsumeStats;
@@ -187,7 +188,9 @@ final class ToolsTest {
         assertCode(
                 26,
                 client.call(
-                        RemotingCommand.request(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG)
+                        RemotingCommand.request(
+                                        RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
+                                        Serialization.BINARY)
                                 .add("group", "g")));
     }
 

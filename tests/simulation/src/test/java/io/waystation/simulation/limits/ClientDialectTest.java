@@ -1,5 +1,6 @@
 package io.waystation.simulation.limits;
 
+import static io.waystation.simulation.limits.Requests.bodies;
 import static io.waystation.simulation.limits.Requests.body;
 import static io.waystation.simulation.limits.Requests.createTopic;
 import static io.waystation.simulation.limits.Requests.fromClient;
@@ -18,8 +19,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.remoting.Refusals;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.route.BrokerRoute;
 import io.waystation.wire.Language;
 import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.message.BatchBody;
 import io.waystation.wire.message.StoredMessage;
@@ -35,6 +42,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /** Requests of older clients and of clients in other languages. */
 final class ClientDialectTest {
@@ -154,5 +162,84 @@ final class ClientDialectTest {
         broker.ok(heartbeat("c", "g", "T", "TAG", "A"));
         RemotingCommand newer = with(with(pull("g", "T", 0, 0), "sysFlag", 0), "subVersion", 2);
         assertEquals("b", body(messages(broker.ok(newer)).getFirst()));
+    }
+
+    @Test
+    void readsTheHeartbeatsOfCppAndGoClients() {
+        broker.ok(send("T", "a", property("TAGS", "A")));
+        broker.ok(send("T", "b", property("TAGS", "B")));
+        String heartbeat =
+                """
+                {"clientID":"c","consumerDataSet":[
+                {"groupName":"cpp","consumeFromWhere":4,"consumeType":1,"messageModel":0,
+                 "subscriptionDataSet":[
+                  {"topic":"T","subString":"B","subVersion":"1","tagsSet":["B"],"codeSet":[0]}]},
+                {"groupName":"go","consumeFromWhere":"CONSUME_FROM_FIRST_OFFSET",
+                 "consumeType":"CONSUME_PASSIVELY","messageModel":"BroadCasting",
+                 "subscriptionDataSet":[{"topic":"T","subString":"B","subVersion":1,
+                  "tagsSet":["B"],"codeSet":["66"],"expressionType":""}]}]}
+                """;
+        broker.ok(
+                RemotingCommand.request(RequestCode.HEART_BEAT)
+                        .withBody(heartbeat.getBytes(StandardCharsets.UTF_8)));
+
+        for (String group : List.of("cpp", "go")) {
+            assertEquals(
+                    List.of("b"), bodies(broker.ok(with(pull(group, "T", 0, 0), "sysFlag", 0))));
+            String shown =
+                    broker.ok(
+                                    RemotingCommand.request(
+                                                    RequestCode.GET_CONSUMER_CONNECTION_LIST)
+                                            .add("consumerGroup", group))
+                            .body()
+                            .toString(StandardCharsets.UTF_8);
+            assertTrue(
+                    Stream.of("BROADCASTING", "CONSUME_PASSIVELY", "CONSUME_FROM_FIRST_OFFSET")
+                            .allMatch(shown::contains),
+                    shown);
+        }
+    }
+
+    @Test
+    void reportsOverloadWithACodeThatTheClientRetries() {
+        Refusal busy = new Refusal(Refusal.Reason.BUSY, "busy");
+        assertEquals(
+                14,
+                Refusals.response(fromClient(Language.JAVA, V4_9_8, send("T", "", "")), busy)
+                        .code());
+        assertEquals(
+                14,
+                Refusals.response(fromClient(Language.number("GO"), 317, send("T", "", "")), busy)
+                        .code());
+        assertEquals(2, Refusals.response(send("T", "", ""), busy).code());
+    }
+
+    @Test
+    void routesHaveBrokerIdsThatEachClientCanRead() {
+        broker.ok(createTopic("T", 1, 1));
+        BrokerRoute master = broker.routes().replicas(new GroupName("broker-a")).iterator().next();
+        broker.routes()
+                .publish(
+                        new BrokerRoute(
+                                master.cluster(),
+                                master.group(),
+                                new NodeId("n2"),
+                                master.zone(),
+                                1L << 32,
+                                master.address(),
+                                master.term()));
+
+        assertTrue(
+                route(317).contains("{0:\"%1$s\",2:\"%1$s\"}".formatted(master.address())),
+                route(317));
+        assertTrue(route(V4_9_8).contains("{\"0\":"), route(V4_9_8));
+    }
+
+    private String route(int version) {
+        RemotingCommand request =
+                RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).add("topic", "T");
+        return broker.callNameServer(fromClient(Language.JAVA, version, request))
+                .body()
+                .toString(StandardCharsets.UTF_8);
     }
 }

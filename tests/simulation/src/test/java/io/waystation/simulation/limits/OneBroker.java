@@ -15,9 +15,11 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.ZoneNetworks;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
@@ -36,12 +38,14 @@ import io.waystation.wire.net.RequestRouter;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -56,12 +60,27 @@ final class OneBroker implements AutoCloseable {
     /** Exceptions that escaped from the broker's tasks. */
     final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
+    /** The bodies of the offset resets that the broker has sent to the client. */
+    final Queue<String> resets = new ConcurrentLinkedQueue<>();
+
+    /** Takes effect at the next {@link #reopen}. */
+    ClusterFeatures features = ClusterFeatures.latest();
+
     private final Path directory;
     private final LocalNameServer nameServer = new LocalNameServer();
     private final NodeThreads threads;
     private final IoThreads clientThreads = new IoThreads("limits-client", 1);
     private final RemotingClient client =
-            new RemotingClient(clientThreads, new RequestRouter(), new RemotingOptions());
+            new RemotingClient(
+                    clientThreads,
+                    new RequestRouter()
+                            .on(
+                                    RequestCode.RESET_CONSUMER_CLIENT_OFFSET,
+                                    (channel, request) ->
+                                            resets.add(
+                                                    request.body()
+                                                            .toString(StandardCharsets.UTF_8))),
+                    new RemotingOptions());
     private Broker broker;
     private RemotingChannel connection;
 
@@ -95,7 +114,8 @@ final class OneBroker implements AutoCloseable {
                                 () -> AccessRules.NONE,
                                 new NoPeers(),
                                 (group, identity, logEnd, options) -> Mastership.NONE,
-                                new ThreadEnvironment((name, failure) -> failures.add(failure)),
+                                new ThreadEnvironment(
+                                        (name, failure) -> failures.add(failure), features),
                                 threads));
         connection = connect();
     }
@@ -140,8 +160,24 @@ final class OneBroker implements AutoCloseable {
         return nameServer.endpoint();
     }
 
+    RouteRegistry routes() {
+        return nameServer.registry();
+    }
+
+    RemotingCommand callNameServer(RemotingCommand request) {
+        RemotingCommand response =
+                client.connect(addressOf(nameServer()), TIMEOUT_MS)
+                        .join()
+                        .call(request, TIMEOUT_MS)
+                        .join();
+        return response.withBody(response.bodyBytes());
+    }
+
     InetSocketAddress address() {
-        String endpoint = broker.endpoint();
+        return addressOf(broker.endpoint());
+    }
+
+    private static InetSocketAddress addressOf(String endpoint) {
         return new InetSocketAddress(
                 InetAddress.getLoopbackAddress(),
                 Integer.parseInt(endpoint.substring(endpoint.indexOf(':') + 1)));
@@ -153,8 +189,13 @@ final class OneBroker implements AutoCloseable {
 
     /** Returns the response, which need not be released. */
     RemotingCommand call(RemotingCommand request) {
-        RemotingCommand response = connection.call(request, TIMEOUT_MS).join();
-        return response.withBody(response.bodyBytes());
+        return start(request).join();
+    }
+
+    CompletableFuture<RemotingCommand> start(RemotingCommand request) {
+        return connection
+                .call(request, TIMEOUT_MS)
+                .thenApply(response -> response.withBody(response.bodyBytes()));
     }
 
     RemotingCommand expect(int code, RemotingCommand request) {

@@ -111,13 +111,13 @@ final class PoisonInputTest {
         }
         assertEquals(
                 1,
-                broker.ok(onQueue(RequestCode.QUERY_CONSUMER_OFFSET, "g", "%RETRY%g_Orders", 0))
+                broker.ok(onQueue(RequestCode.QUERY_CONSUMER_OFFSET, "g", "%RETRY%g+Orders", 0))
                         .requiredLong("offset"));
     }
 
     @Test
     void raisesAnAlarmForAPopRetryThatCannotBeWritten() {
-        broker.ok(Requests.with(Requests.createTopic("%RETRY%g_T", 1, 1), "perm", 4));
+        broker.ok(Requests.with(Requests.createTopic("%RETRY%g+T", 1, 1), "perm", 4));
         broker.ok(send("T", "blocked", ""));
         broker.ok(pop("g", "T", 1));
         broker.await("the alarm", () -> broker.setAside().equals(List.of("g")));

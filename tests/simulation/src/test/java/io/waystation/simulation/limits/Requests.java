@@ -135,4 +135,17 @@ final class Requests {
         }
         return messages;
     }
+
+    static List<String> bodies(RemotingCommand response) {
+        return messages(response).stream().map(Requests::body).toList();
+    }
+
+    /** A negative time resets to the end of each queue. */
+    static RemotingCommand reset(String group, String topic, long timeMs) {
+        return RemotingCommand.request(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET)
+                .add("group", group)
+                .add("topic", topic)
+                .add("timestamp", timeMs)
+                .add("isForce", true);
+    }
 }

@@ -202,6 +202,7 @@ final class RocketMqServer implements MessageServer {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(memoryFlags(name));
         command.addAll(JVM_FLAGS);
+        command.addAll(settings.jvmFlags());
         command.add("-Duser.home=" + folder);
         command.add("-cp");
         command.add(

@@ -6,11 +6,9 @@ import io.waystation.broker.group.Refusal;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
-import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.Sessions;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.RemotingCommand;
-import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.MessageQueue;
@@ -23,10 +21,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * Moves consumer groups to other offsets, for tools: the log has them first, then members who are
- * online are told, and let go of what they have pulled. On readers' threads.
- */
+/** Resets and copies the offsets of consumer groups, for tools. Runs on reader threads. */
 public final class OffsetResetProcessor {
     private static final int WHOLE_TOPIC = -1;
     private static final long NONE = -1;
@@ -48,6 +43,9 @@ public final class OffsetResetProcessor {
                         ? context.topic(header.topic())
                         : context.topicWithQueue(header.topic(), header.queueId());
         checkGroup(header.group());
+        if (sessions.resets().isFull()) {
+            throw new WireException(ResponseCode.SYSTEM_BUSY, "too many offset resets are pending");
+        }
         context.read(
                 channel,
                 request,
@@ -61,8 +59,9 @@ public final class OffsetResetProcessor {
                             shown.put(new MessageQueue(topic.name(), context.group(), id), target);
                         }
                     }
-                    guard(header.group(), moved);
-                    move(header.group(), moved, new Reset(channel, request, header, shown));
+                    ResetDelivery delivery = new ResetDelivery(context, sessions, header);
+                    shown.forEach((queue, offset) -> delivery.add(topic, queue, offset));
+                    move(header.group(), moved, new Reset(channel, request, delivery, shown));
                 });
     }
 
@@ -103,13 +102,6 @@ public final class OffsetResetProcessor {
         }
     }
 
-    /** Before the move itself: from then on, what members commit is from before. */
-    private void guard(String group, Map<Long, Long> moved) {
-        if (sessions.consumers(group) != null) {
-            moved.forEach((queue, offset) -> sessions.moves().moved(group, queue, offset));
-        }
-    }
-
     private void move(String group, Map<Long, Long> moved, Completion completion) {
         context.engine()
                 .updateOffsets(
@@ -119,44 +111,23 @@ public final class OffsetResetProcessor {
                         completion);
     }
 
-    private final class Reset implements Completion {
-        private final RemotingChannel channel;
-        private final RemotingCommand request;
-        private final ResetOffsetRequestHeader header;
-        private final byte[] offsets;
-
-        Reset(
-                RemotingChannel channel,
-                RemotingCommand request,
-                ResetOffsetRequestHeader header,
-                Map<MessageQueue, Long> offsets) {
-            this.channel = channel;
-            this.request = request;
-            this.header = header;
-            this.offsets = new ResetOffsetBody(offsets).encode();
-        }
-
+    private record Reset(
+            RemotingChannel channel,
+            RemotingCommand request,
+            ResetDelivery delivery,
+            Map<MessageQueue, Long> offsets)
+            implements Completion {
         @Override
         public void committed() {
-            ConsumerSession session = sessions.consumers(header.group());
-            if (session != null) {
-                session.members().forEach(member -> member.channel().sendOneWay(news()));
-            }
-            channel.respond(request.response(ResponseCode.SUCCESS).withBody(offsets));
-        }
-
-        private RemotingCommand news() {
-            return RemotingCommand.request(RequestCode.RESET_CONSUMER_CLIENT_OFFSET)
-                    .asOneWay()
-                    .add("topic", header.topic())
-                    .add("group", header.group())
-                    .add("timestamp", header.timestampMs())
-                    .add("isForce", header.force())
-                    .withBody(offsets);
+            delivery.committed();
+            channel.respond(
+                    request.response(ResponseCode.SUCCESS)
+                            .withBody(new ResetOffsetBody(offsets).encode()));
         }
 
         @Override
         public void refused(Refusal refusal) {
+            delivery.cancel();
             channel.respond(Refusals.response(request, refusal));
         }
     }

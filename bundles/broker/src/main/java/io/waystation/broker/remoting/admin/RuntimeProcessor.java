@@ -20,9 +20,8 @@ import io.waystation.wire.body.TextTable;
 import io.waystation.wire.body.TrafficStats;
 import io.waystation.wire.net.RemotingChannel;
 
-import org.jspecify.annotations.Nullable;
-
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -30,10 +29,8 @@ import java.util.stream.Collectors;
 
 /** Shows how the broker does and how it is set up, in the words of RocketMQ's tools. */
 public final class RuntimeProcessor {
-    private static final String STORED_IN_TOPIC = "TOPIC_PUT_NUMS";
-    private static final String READ_BY_GROUP = "GROUP_GET_NUMS";
+
     private static final int MS_PER_HOUR = 3_600_000;
-    private static final double MINUTE_S = 60;
 
     private final BrokerContext context;
     private final long startedMs;
@@ -79,11 +76,16 @@ public final class RuntimeProcessor {
         Traffic.Days days = traffic.days();
         table.put("bootTimestamp", Long.toString(startedMs));
         table.put("waystation.sendLatencyUs", traffic.sendLatencies().encode());
-        table.put("putTps", rates(traffic.in()));
-        table.put("getFoundTps", rates(traffic.out()));
-        table.put("getTransferredTps", rates(traffic.out()));
-        // As 4.x spells it.
-        table.put("getTransferedTps", rates(traffic.out()));
+        traffic.addTo(table);
+        Duration up = Duration.ofMillis(context.clock().wallMs() - startedMs);
+        table.put(
+                "runtime",
+                "[ %s days, %s hours, %s minutes, %s seconds ]"
+                        .formatted(
+                                up.toDays(),
+                                up.toHoursPart(),
+                                up.toMinutesPart(),
+                                up.toSecondsPart()));
         table.put("putMessageTimesTotal", Long.toString(traffic.in().total()));
         table.put("msgPutTotalYesterdayMorning", Long.toString(days.inBefore()));
         table.put("msgPutTotalTodayMorning", Long.toString(days.in()));
@@ -91,16 +93,6 @@ public final class RuntimeProcessor {
         table.put("msgGetTotalYesterdayMorning", Long.toString(days.outBefore()));
         table.put("msgGetTotalTodayMorning", Long.toString(days.out()));
         table.put("msgGetTotalTodayNow", Long.toString(traffic.out().total()));
-    }
-
-    /** Per second: in the last ten seconds, minute, ten minutes. */
-    private static String rates(Series series) {
-        return String.format(
-                Locale.ROOT,
-                "%.2f %.2f %.2f",
-                (double) series.lastTick() / Traffic.TICK_S,
-                series.lastMinute() / MINUTE_S,
-                series.lastTenMinutes() / (10 * MINUTE_S));
     }
 
     private void addStore(Map<String, String> table) {
@@ -115,9 +107,9 @@ public final class RuntimeProcessor {
                 "waystation.unreadDeleted",
                 Long.toString(context.engine().retentionControl().unreadDeleted()));
         table.put("commitLogDirCapacity", capacity(disk));
-        table.put(
-                "commitLogDiskRatio",
-                Double.toString((double) (disk.total() - disk.usable()) / disk.total()));
+        String used = Double.toString((double) (disk.total() - disk.usable()) / disk.total());
+        table.put("commitLogDiskRatio", used);
+        table.put("consumeQueueDiskRatio", used);
         table.put(
                 "dispatchBehindBytes",
                 Long.toString(store.appendedPosition() - store.appliedPosition()));
@@ -134,11 +126,17 @@ public final class RuntimeProcessor {
                 + " MiB.";
     }
 
-    /** Requests do not wait in queues of this kind here; tools want a number all the same. */
+    /** These describe RocketMQ's internals. Its exporter fails if one of them is missing. */
     private void addWaiting(Map<String, String> table) {
         table.put("pageCacheLockTimeMills", "0");
+        table.put("dispatchMaxBuffer", "0");
+        table.put("getMessageEntireTimeMax", "0");
+        table.put("remainTransientStoreBufferNumbs", "0");
+        table.put("startAcceptSendRequestTimeStamp", "0");
+        table.put("remainHowManyDataToFlush", "0 B");
         for (String queue : new String[] {"send", "pull", "query"}) {
             table.put(queue + "ThreadPoolQueueSize", "0");
+            table.put(queue + "ThreadPoolQueueCapacity", "0");
             table.put(queue + "ThreadPoolQueueHeadWaitTimeMills", "0");
         }
         table.put("waitingSendBytes", Long.toString(context.engine().status().waitingBytes()));
@@ -221,7 +219,7 @@ public final class RuntimeProcessor {
     public void traffic(RemotingChannel channel, RemotingCommand request) {
         String name = request.requiredText("statsName");
         String key = request.requiredText("statsKey");
-        Series series = series(name, key);
+        Series series = context.traffic().series(name, key);
         if (series == null) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
@@ -235,13 +233,5 @@ public final class RuntimeProcessor {
                                                 series.lastHour(),
                                                 series.lastDay())
                                         .encode()));
-    }
-
-    private @Nullable Series series(String name, String key) {
-        return switch (name) {
-            case STORED_IN_TOPIC -> context.traffic().in(key);
-            case READ_BY_GROUP -> context.traffic().out(key);
-            default -> null;
-        };
     }
 }

@@ -6,6 +6,7 @@ import io.waystation.broker.group.Names;
 import io.waystation.broker.group.Refusal;
 import io.waystation.broker.group.Reply;
 import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.CompletionBarrier;
 import io.waystation.broker.remoting.Refusals;
@@ -43,38 +44,20 @@ public final class SettingsProcessor {
 
     public void putTopic(RemotingChannel channel, RemotingCommand request) {
         CreateTopicRequestHeader header = CreateTopicRequestHeader.decode(request);
-        String attributes = header.attributes();
-        int localFirst = localFirst(header.topic(), attributes == null ? "" : attributes);
+        int attributes =
+                TopicAttributes.bits(
+                        context.view().topic(header.topic()),
+                        TopicAttributes.parse(header.attributes()));
         TopicSettings topic =
                 new TopicSettings(
                         header.topic(),
                         0,
                         header.readQueueNums(),
                         header.writeQueueNums(),
-                        checkedPermissions(header.topic(), header.perm()) | localFirst,
+                        checkedPermissions(header.topic(), header.perm()) | attributes,
                         header.topicSysFlag(),
                         header.order());
         context.engine().putTopic(topic, new TopicMade(Refusals.answer(channel, request)));
-    }
-
-    /**
-     * What a change of attributes makes of {@link TopicSettings#LOCAL_FIRST}; without a word about
-     * it, it stays.
-     *
-     * @param attributes as {@code +name=value,-name}
-     */
-    private int localFirst(String topic, String attributes) {
-        for (String change : attributes.split(",", -1)) {
-            String name = change.strip().replaceFirst("=.*", "");
-            if (name.equals("+" + TopicConfig.LOCAL_FIRST)) {
-                return change.strip().endsWith("=true") ? TopicSettings.LOCAL_FIRST : 0;
-            }
-            if (name.equals("-" + TopicConfig.LOCAL_FIRST)) {
-                return 0;
-            }
-        }
-        TopicSettings before = context.view().topic(topic);
-        return before == null ? 0 : before.permissions() & TopicSettings.LOCAL_FIRST;
     }
 
     /** All of them, or those before the first that is illegal. */
@@ -92,7 +75,8 @@ public final class SettingsProcessor {
                 0,
                 config.readQueueNums(),
                 config.writeQueueNums(),
-                checkedPermissions(topic, config.perm()) | localFirst(topic, ""),
+                checkedPermissions(topic, config.perm())
+                        | TopicAttributes.bits(context.view().topic(topic), config.attributes()),
                 0,
                 config.order());
     }
@@ -205,13 +189,35 @@ public final class SettingsProcessor {
 
     public void group(RemotingChannel channel, RemotingCommand request) {
         String name = request.requiredText("group");
-        ConsumerGroupSettings group = context.view().group(name);
-        if (group == null) {
-            throw new WireException(
-                    ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
-                    "consumer group " + Names.printable(name) + " does not exist");
+        // RocketMQ creates the group here, and its proxy relies on that. Our client tests
+        // existence.
+        if (context.view().group(name) != null || ClientCompatibility.isOwnClient(request)) {
+            channel.respond(groupResponse(request, name));
+            return;
         }
-        channel.respond(request.response(ResponseCode.SUCCESS).withBody(config(group).encode()));
+        context.engine()
+                .ensureGroup(
+                        name,
+                        new Completion() {
+                            @Override
+                            public void committed() {
+                                channel.respond(groupResponse(request, name));
+                            }
+
+                            @Override
+                            public void refused(Refusal refusal) {
+                                channel.respond(Refusals.response(request, refusal));
+                            }
+                        });
+    }
+
+    private RemotingCommand groupResponse(RemotingCommand request, String name) {
+        ConsumerGroupSettings group = context.view().group(name);
+        return group == null
+                ? request.response(
+                        ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                        "consumer group " + Names.printable(name) + " does not exist")
+                : request.response(ResponseCode.SUCCESS).withBody(config(group).encode());
     }
 
     public void groups(RemotingChannel channel, RemotingCommand request) {
@@ -235,7 +241,7 @@ public final class SettingsProcessor {
                         topic.writeQueues(),
                         topic.permissions() & PERMISSIONS,
                         topic.isOrdered());
-        return topic.isLocalFirst() ? config.with(TopicConfig.LOCAL_FIRST, "true") : config;
+        return TopicAttributes.addTo(config, topic);
     }
 
     /** A legal name needs no escapes in JSON. */

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.waystation.broker.filter.MessageFilter;
+import io.waystation.broker.group.Names;
 import io.waystation.broker.group.PopCommand;
 import io.waystation.broker.group.Refusal;
 import io.waystation.broker.limits.ClientCompatibility;
@@ -14,6 +15,7 @@ import io.waystation.broker.stats.Traffic;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.header.PopResponseHeader;
+import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.MessageWriter;
 import io.waystation.wire.message.PopCheck;
 import io.waystation.wire.message.PropertiesWriter;
@@ -58,9 +60,14 @@ final class PendingPop extends PopCommand {
             BrokerContext context,
             BooleanSupplier isServed) {}
 
-    private record Queue(boolean isRetry, int queueId) {
-        String retryMark() {
-            return isRetry ? PopCheck.RETRY : PopCheck.NORMAL;
+    private record Queue(String retryMark, int queueId) {
+        static Queue of(Place place) {
+            if (!place.isRetry()) {
+                return new Queue(PopCheck.NORMAL, place.queueId());
+            }
+            return new Queue(
+                    Names.isPopRetryV2(place.topic().name()) ? PopCheck.RETRY_V2 : PopCheck.RETRY,
+                    place.queueId());
         }
     }
 
@@ -83,11 +90,28 @@ final class PendingPop extends PopCommand {
     }
 
     @Override
+    protected String attemptId() {
+        return origin.request.optionalText("attemptId", "");
+    }
+
+    /** The retry topic of feature level 1 can also be that of a push consumer group. */
+    @Override
+    protected boolean wantsRetry(String retryTopic, ByteBuffer message) {
+        if (Names.isPopRetryV2(retryTopic)) {
+            return true;
+        }
+        ByteBuffer properties =
+                new StoredMessage().wrap(message, message.position()).propertiesBytes();
+        return MessageProperties.has(properties, PropertyName.FIRST_POP_TIME)
+                || PropertyLimit.mayLackOptional(properties);
+    }
+
+    @Override
     protected void take(Place place, int attempts, ByteBuffer stored) {
         ByteBuffer message = ClientCompatibility.decodable(stored, origin.request);
         takenBytes += message.remaining();
         origin.channel.flow().addResponseBytes(message.remaining());
-        Queue queue = new Queue(place.isRetry(), place.queueId());
+        Queue queue = Queue.of(place);
         offsets.computeIfAbsent(queue, q -> new ArrayList<>()).add(place.offset());
         if (place.isRetry()) {
             ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message).flip();
@@ -157,7 +181,7 @@ final class PendingPop extends PopCommand {
     public void committed() {
         int messages = offsets.values().stream().mapToInt(List::size).sum();
         Traffic traffic = origin.context.traffic();
-        traffic.read(wanted().topic(), wanted().group(), messages);
+        traffic.read(wanted().topic(), wanted().group(), messages, takenBytes);
         traffic.zones().read(origin.channel, origin.request, wanted().topic(), messages);
         returned.forEach(each -> write(rewritten(each)));
         RemotingCommand response = response(ResponseCode.SUCCESS, popTimeMs(), remaining());
@@ -175,6 +199,7 @@ final class PendingPop extends PopCommand {
 
     @Override
     protected void nothing(boolean isFull) {
+        origin.context.traffic().missed();
         int code = isFull ? ResponseCode.POLLING_FULL : ResponseCode.POLLING_TIMEOUT;
         origin.channel.respond(response(code, 0, 0));
     }
@@ -207,7 +232,7 @@ final class PendingPop extends PopCommand {
                         popTimeMs(),
                         wanted().invisibleMs(),
                         reviveQueue(),
-                        PopCheck.RETRY,
+                        each.queue.retryMark,
                         origin.context.group(),
                         each.queue.queueId);
         List<Long> ofQueue = offsets.getOrDefault(each.queue, List.of());

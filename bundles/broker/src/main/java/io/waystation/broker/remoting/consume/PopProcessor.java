@@ -42,6 +42,7 @@ public final class PopProcessor {
     private static final long INVISIBLE_MS_MAX = TimeUnit.HOURS.toMillis(12);
     private static final long WAIT_MS_MAX = 60_000;
     private static final int RECEIPTS_MAX = 4_096;
+    private static final int ATTEMPT_ID_BYTES_MAX = 256;
 
     private final BrokerContext context;
     private final Sessions sessions;
@@ -67,6 +68,11 @@ public final class PopProcessor {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
                     "a queue of the topic, at least one message and some time are asked for");
+        }
+        if (request.optionalBytes("attemptId").remaining() > ATTEMPT_ID_BYTES_MAX) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "attemptId has more than " + ATTEMPT_ID_BYTES_MAX + " bytes");
         }
         PopCommand.Wanted wanted =
                 new PopCommand.Wanted(
@@ -99,6 +105,32 @@ public final class PopProcessor {
         } else {
             context.engine().pops().pop(pop);
         }
+    }
+
+    /** Responds when the group has messages to pop, or when the poll time is over. */
+    public void notification(RemotingChannel channel, RemotingCommand request) {
+        String group = request.requiredText("consumerGroup");
+        if (!Names.isLegalGroup(group)) {
+            throw new WireException(ResponseCode.INVALID_PARAMETER, "illegal consumer group");
+        }
+        String topic = context.readable(group, request.requiredText("topic")).name();
+        int queueId = request.requiredInt("queueId");
+        if (queueId != PopCommand.ANY_QUEUE) {
+            context.topicWithQueue(topic, queueId);
+        }
+        PopCommand.Wanted wanted =
+                new PopCommand.Wanted(
+                        group,
+                        topic,
+                        Names.popRetryTopic(group, topic),
+                        queueId,
+                        1,
+                        1,
+                        1,
+                        true,
+                        request.optionalBoolean("order", false),
+                        Math.clamp(request.requiredLong("pollTime"), 0, WAIT_MS_MAX));
+        context.engine().pops().pop(new PendingNotification(channel, request, wanted));
     }
 
     /** Answers those who were kept out, when their time is over or their zone's turn has come. */
@@ -206,7 +238,12 @@ public final class PopProcessor {
     }
 
     private PopReceipt receipt(AckRequestHeader header, PopCheck check) {
-        TopicSettings topic = context.topicWithQueue(header.topic(), header.queueId());
+        // Clients that do not know retry topic V2 name the original topic.
+        String name =
+                Names.isRetry(header.topic())
+                        ? header.topic()
+                        : check.topic(header.consumerGroup(), header.topic());
+        TopicSettings topic = context.topicWithQueue(name, header.queueId());
         return new PopReceipt(
                 header.consumerGroup(),
                 topic.queue(header.queueId()),
@@ -215,8 +252,13 @@ public final class PopProcessor {
     }
 
     private List<PopReceipt> receipts(BatchAck ack) {
-        boolean isRetry = !ack.retryMark().equals(PopCheck.NORMAL);
-        String name = isRetry ? Names.popRetryTopic(ack.consumerGroup(), ack.topic()) : ack.topic();
+        String name =
+                switch (ack.retryMark()) {
+                    case PopCheck.NORMAL -> ack.topic();
+                    case PopCheck.RETRY_V2 ->
+                            Names.popRetryTopicV2(ack.consumerGroup(), ack.topic());
+                    default -> Names.popRetryTopic(ack.consumerGroup(), ack.topic());
+                };
         long queue = context.topicWithQueue(name, ack.queueId()).queue(ack.queueId());
         List<PopReceipt> receipts = new ArrayList<>();
         for (long offset : ack.offsets()) {

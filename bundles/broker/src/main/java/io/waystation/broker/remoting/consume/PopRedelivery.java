@@ -11,6 +11,7 @@ import io.waystation.broker.group.SendCommand;
 import io.waystation.broker.limits.SetAside;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.RetryDraft;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.PropertiesWriter;
@@ -36,16 +37,27 @@ public final class PopRedelivery {
     private static final long ALARM_MS = 30_000;
 
     private final BrokerContext context;
+    private final RedeliveryQueue queue = new RedeliveryQueue();
 
     public PopRedelivery(BrokerContext context) {
         this.context = context;
     }
 
-    /** On the group's executor. When too much is to be read, it is told again later. */
+    /** Queues a delivery; the group reports it again until it is settled. */
     public void expired(PopExpired expired) {
-        boolean isTaken = context.readers().execute(() -> redeliverOrReport(expired));
-        if (!isTaken) {
-            LOG.debug("{} waits for the disk", expired);
+        queue.add(expired);
+        resume();
+    }
+
+    private void resume() {
+        queue.ensureWorker(() -> context.readers().execute(this::drain));
+    }
+
+    private void drain() {
+        for (PopExpired next = queue.next(); next != null; next = queue.next()) {
+            if (context.engine().isMaster()) {
+                redeliverOrReport(next);
+            }
         }
     }
 
@@ -64,12 +76,15 @@ public final class PopRedelivery {
 
     private void redeliver(PopExpired expired) {
         PopReceipt receipt = expired.receipt();
-        StoredMessage stored = read(receipt);
+        StoredMessage stored =
+                context.view().topicOf(receipt.queue()) == null ? null : read(receipt);
         if (stored == null) {
-            // Trimmed: nobody can have it any more.
+            // The message was trimmed, or its topic deleted.
             context.engine().pops().acknowledge(receipt.group(), List.of(receipt), new GivenUp());
         } else {
-            context.engine().pops().replace(receipt, message(expired, stored));
+            SendCommand retry = message(expired, stored);
+            queue.started(receipt, stored.totalSize());
+            context.engine().pops().replace(receipt, retry);
         }
     }
 
@@ -105,11 +120,16 @@ public final class PopRedelivery {
         String topic = isDead ? Names.deadLetterTopic(group) : retryTopic(group, stored.topic());
         int times = stored.reconsumeTimes() + (expired.isAttempt() ? 1 : 0);
         MessageDraft draft = RetryDraft.of(stored, topic, properties, times);
-        return new Replacement(group, topic, isDead ? 0 : SendCommand.ANY_QUEUE, draft);
+        return new Replacement(expired.receipt(), topic, isDead ? 0 : SendCommand.ANY_QUEUE, draft);
     }
 
-    private static String retryTopic(String group, String topic) {
-        return Names.isRetry(topic) ? topic : Names.popRetryTopic(group, topic);
+    private String retryTopic(String group, String topic) {
+        if (Names.isRetry(topic)) {
+            return topic;
+        }
+        return context.features().isEnabled(FeatureLevel.V2)
+                ? Names.popRetryTopicV2(group, topic)
+                : Names.popRetryTopic(group, topic);
     }
 
     private int retriesMax(String group) {
@@ -118,24 +138,28 @@ public final class PopRedelivery {
     }
 
     private final class Replacement extends SendCommand {
-        private final String group;
+        private final PopReceipt receipt;
 
-        Replacement(String group, String topic, int queueId, MessageDraft draft) {
+        Replacement(PopReceipt receipt, String topic, int queueId, MessageDraft draft) {
             super(topic, queueId, 1, List.of(draft));
-            this.group = group;
+            this.receipt = receipt;
         }
 
         @Override
         public void committed() {
+            queue.finished(receipt);
+            resume();
             LOG.debug("A message that was not acknowledged went to {}", topic());
         }
 
         @Override
         public void refused(Refusal refusal) {
+            queue.finished(receipt);
+            resume();
             LOG.debug("A message did not go to {}: {}", topic(), refusal.text());
             if (refusal.reason() == Refusal.Reason.NO_PERMISSION
                     || refusal.reason() == Refusal.Reason.INVALID) {
-                report(group, refusal.text());
+                report(receipt.group(), refusal.text());
             }
         }
     }

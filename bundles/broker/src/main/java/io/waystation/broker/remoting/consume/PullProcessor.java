@@ -11,6 +11,7 @@ import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.consume.HeldPulls.Held;
 import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.MissedHeartbeats;
+import io.waystation.broker.remoting.session.PendingReset;
 import io.waystation.broker.remoting.session.Sessions;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.spi.store.QueueIndex;
@@ -126,6 +127,25 @@ public final class PullProcessor {
         held.expire(this::giveUp);
         keptOut.expire(this::giveUp);
         wake(keptOut.take(each -> isServed(each.pull())));
+        if (!sessions.resets().isEmpty()) {
+            wake(held.take(each -> awaitsRedirect(each.pull())));
+        }
+    }
+
+    private boolean awaitsRedirect(Pull pull) {
+        PendingReset reset = resetOf(pull);
+        return reset != null && reset.concerns(pull.channel());
+    }
+
+    private @Nullable PendingReset resetOf(Pull pull) {
+        String group = pull.header().consumerGroup();
+        PendingReset reset = sessions.resets().find(group, pull.queueName());
+        // Our client's Puller is no member, and reads where the application tells it to.
+        boolean isPuller =
+                reset != null
+                        && ClientCompatibility.isOwnClient(pull.request())
+                        && sessions.consumers(group) == null;
+        return isPuller ? null : reset;
     }
 
     /** Answers everybody who waits; when the broker stops. */
@@ -193,7 +213,8 @@ public final class PullProcessor {
                 // Clients filter by tag themselves, so the new tags need not be known here.
                 return tagsHash -> true;
             }
-            if (context.routes().queues(header.topic()).size() == 1) {
+            // Every broker group has the trace topic.
+            if (context.routes().queues(Names.TRACE_TOPIC).size() == 1) {
                 // Requests from several broker groups can block all callback threads of a client.
                 missed.ask(channel, header.consumerGroup());
             }
@@ -208,9 +229,7 @@ public final class PullProcessor {
 
     private void refuseForbiddenBroadcast(PullRequestHeader header, ConsumerSession session) {
         ConsumerGroupSettings group = context.view().group(header.consumerGroup());
-        if (group != null
-                && !group.mayBroadcast()
-                && session.data().messageModel().equals("BROADCASTING")) {
+        if (group != null && !group.mayBroadcast() && session.isBroadcasting()) {
             throw new WireException(
                     ResponseCode.NO_PERMISSION,
                     "consumer group " + group.name() + " may not broadcast");
@@ -257,6 +276,11 @@ public final class PullProcessor {
             if (!keptOut.hold(new Held(pull.held(), from))) {
                 nothing(pull, from);
             }
+            return;
+        }
+        PendingReset reset = resetOf(pull);
+        if (reset != null && reset.redirects(pull.channel(), from)) {
+            respond(pull, reset.responseCode(), reset.offset());
             return;
         }
         long next = goesOn(session, pull, from);
@@ -311,7 +335,11 @@ public final class PullProcessor {
         if (found.read.count() > 0) {
             String topic = pull.header().topic();
             Traffic traffic = context.traffic();
-            traffic.read(topic, pull.header().consumerGroup(), found.read.count());
+            traffic.read(
+                    topic,
+                    pull.header().consumerGroup(),
+                    found.read.count(),
+                    found.body.readableBytes());
             traffic.zones().read(pull.channel(), pull.request(), topic, found.read.count());
             RemotingCommand response =
                     pull.request().response(ResponseCode.SUCCESS).withBody(found.body);
@@ -357,7 +385,8 @@ public final class PullProcessor {
                 offset);
     }
 
-    private static void respond(Pull pull, int code, long next) {
+    private void respond(Pull pull, int code, long next) {
+        context.traffic().missed();
         QueueIndex queue = pull.queue();
         pull.channel()
                 .respond(

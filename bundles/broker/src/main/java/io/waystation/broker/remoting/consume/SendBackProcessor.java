@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Takes messages that a consumer could not deal with: they go to the group's retry topic after a
@@ -94,6 +95,10 @@ public final class SendBackProcessor {
                                 RetryDraft.properties(stored, isDead),
                                 stored.reconsumeTimes() + 1)
                         .deliverAt(isDead ? DeliveryTime.NOW : deliverAtMs(header, stored));
+        context.traffic()
+                .sentBack(
+                        Objects.requireNonNullElse(header.originTopic(), stored.topic()),
+                        header.group());
         int queueId = isDead ? 0 : SendCommand.ANY_QUEUE;
         return new Retry(channel, request, topic, queueId, draft);
     }

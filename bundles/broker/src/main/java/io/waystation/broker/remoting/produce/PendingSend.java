@@ -54,7 +54,7 @@ final class PendingSend extends SendCommand {
         release();
         long waitedNs = origin.context.clock().monotonicNs() - sinceNs;
         Traffic traffic = origin.context.traffic();
-        traffic.stored(topic(), messages().size(), waitedNs);
+        traffic.stored(topic(), messages().size(), retainedBytes, waitedNs);
         traffic.zones().written(origin.channel, origin.request, topic(), messages().size());
         if (!origin.request.isOneWay()) {
             origin.channel.respond(

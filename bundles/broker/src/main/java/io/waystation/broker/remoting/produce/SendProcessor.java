@@ -141,9 +141,6 @@ public final class SendProcessor {
         if (half != null) {
             properties = ofHalf(properties, half);
             scan.scan(properties);
-        } else if (scan.isDelayed()) {
-            properties = DeliveryTime.without(properties);
-            scan.scan(properties);
         }
         MessageDraft draft =
                 draft(request.body().nioBuffer(), properties, topic, scan)
@@ -275,7 +272,7 @@ public final class SendProcessor {
 
     /** A consumer sends a message back by itself: past its limit it goes to the dead letters. */
     private String retryTarget(String topic, SendRequestHeader header) {
-        String group = topic.substring(Names.RETRY_PREFIX.length());
+        String group = Names.groupOfRetryTopic(topic);
         ConsumerGroupSettings settings = context.view().group(group);
         int max = header.maxReconsumeTimes();
         if (max < 0) {

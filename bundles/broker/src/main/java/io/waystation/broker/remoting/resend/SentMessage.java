@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Everything about a message that its producer controls and that a retry leaves unchanged. */
 record SentMessage(
@@ -56,7 +57,8 @@ record SentMessage(
 
     /** Compares with a stored message, ignoring what the broker adds or removes. */
     boolean isIdenticalTo(StoredMessage stored) {
-        if (flag != stored.flag()
+        if (isDelayed()
+                || flag != stored.flag()
                 || (systemFlag & ~HOST_FLAGS) != (stored.sysFlag() & ~HOST_FLAGS)
                 || reconsumeTimes != stored.reconsumeTimes()
                 || !body.equals(stored.body())) {
@@ -70,5 +72,15 @@ record SentMessage(
             storedProperties.putIfAbsent(PropertyName.POP_CK, properties.get(PropertyName.POP_CK));
         }
         return properties.equals(storedProperties);
+    }
+
+    /** The stored message may be the delivery of a much earlier send. */
+    private boolean isDelayed() {
+        return Stream.of(
+                        PropertyName.DELAY,
+                        PropertyName.TIMER_DELAY_SEC,
+                        PropertyName.TIMER_DELAY_MS,
+                        PropertyName.TIMER_DELIVER_MS)
+                .anyMatch(properties::containsKey);
     }
 }

@@ -110,8 +110,7 @@ public final class ConsumerSession {
         topicsOfMembers.values().forEach(topics::addAll);
         Set<String> zones = members.values().stream().map(Member::zone).collect(Collectors.toSet());
         String before = servedZone;
-        servedZone =
-                data.messageModel().equals("BROADCASTING") ? null : situation.served(zones, topics);
+        servedZone = isBroadcasting() ? null : situation.served(zones, topics);
         return !Objects.equals(before, servedZone);
     }
 
@@ -181,5 +180,13 @@ public final class ConsumerSession {
     /** As the member announced it that was heard last. */
     public ConsumerData data() {
         return data;
+    }
+
+    public boolean isBroadcasting() {
+        return data.messageModel().equals("BROADCASTING");
+    }
+
+    public boolean isPush() {
+        return data.consumeType().equals("CONSUME_PASSIVELY");
     }
 }

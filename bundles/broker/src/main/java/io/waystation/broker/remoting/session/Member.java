@@ -16,6 +16,7 @@ public record Member(
         RemotingChannel channel,
         int language,
         int version,
+        boolean isOwnClient,
         long seenNs,
         Supplier<String> place) {
 

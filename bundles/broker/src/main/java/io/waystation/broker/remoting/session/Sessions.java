@@ -5,7 +5,7 @@ import io.waystation.broker.group.ConsumerGroupSettings;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.Names;
 import io.waystation.broker.group.Refusal;
-import io.waystation.broker.remoting.PendingOffsetResets;
+import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
@@ -63,7 +63,8 @@ public final class Sessions {
     /** Who may be sent a reply: connections by client id. */
     private final Map<String, RemotingChannel> requesters = new ConcurrentHashMap<>();
 
-    private final PendingOffsetResets moves;
+    private final PendingOffsetResets resets = new PendingOffsetResets();
+    private final AddedQueues addedQueues;
     private final ReturningMembers returning = new ReturningMembers();
     private final ZoneRule zones;
     private volatile ZoneRule.Situation situation;
@@ -76,7 +77,7 @@ public final class Sessions {
         this.clock = clock;
         this.zones = zones;
         situation = zones.now();
-        moves = new PendingOffsetResets(clock);
+        addedQueues = new AddedQueues(engine, this, clock);
     }
 
     /** Takes a heartbeat; on the connection's I/O thread. */
@@ -88,6 +89,7 @@ public final class Sessions {
                         channel,
                         request.language(),
                         request.version(),
+                        ClientCompatibility.isOwnClient(request),
                         clock.monotonicNs(),
                         zones.placeOf(channel, request));
         for (ConsumerData consumer : heartbeat.consumers()) {
@@ -304,7 +306,7 @@ public final class Sessions {
                         changed(group);
                     }
                 });
-        moves.expire();
+        resets.expire();
         for (String group : producers.keySet()) {
             removeProducers(group, member -> member.seenNs() - since < 0);
         }
@@ -362,7 +364,8 @@ public final class Sessions {
             long queue,
             long offset) {
         ConsumerSession session = consumers.get(group);
-        return !moves.isStale(group, queue, offset)
+        PendingReset reset = resets.find(group, queue);
+        return (reset == null || !reset.isStale(channel, offset))
                 && (session == null
                         || (serves(channel, request, group)
                                 && session.keptOut().mayCommit(channel, queue, offset)));
@@ -399,8 +402,12 @@ public final class Sessions {
         }
     }
 
-    public PendingOffsetResets moves() {
-        return moves;
+    public PendingOffsetResets resets() {
+        return resets;
+    }
+
+    public AddedQueues addedQueues() {
+        return addedQueues;
     }
 
     /** The consumer group; null when nobody is in it. */

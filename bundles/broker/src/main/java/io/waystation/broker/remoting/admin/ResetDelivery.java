@@ -1,0 +1,115 @@
+package io.waystation.broker.remoting.admin;
+
+import io.waystation.broker.group.RequestMode;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.session.ConsumerSession;
+import io.waystation.broker.remoting.session.Member;
+import io.waystation.broker.remoting.session.PendingReset;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.wire.Language;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.body.ResetOffsetBody;
+import io.waystation.wire.header.ResetOffsetRequestHeader;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Brings one offset reset to a group's running consumers. Most are redirected at their next pull.
+ * Push consumers for which that is not enough get a request instead, which pauses RocketMQ's
+ * clients for ten seconds. Thread-safe once its queues are added.
+ */
+final class ResetDelivery {
+    private static final int CPP = Language.number("CPP");
+
+    /** A push consumer that has not pulled by then has a full buffer. */
+    private static final long PULL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private final BrokerContext context;
+    private final Sessions sessions;
+    private final ResetOffsetRequestHeader header;
+    private final List<Member> members;
+    private final boolean isPush;
+    private final boolean isBroadcasting;
+    private final Map<MessageQueue, PendingReset> resets = new LinkedHashMap<>();
+
+    ResetDelivery(BrokerContext context, Sessions sessions, ResetOffsetRequestHeader header) {
+        this.context = context;
+        this.sessions = sessions;
+        this.header = header;
+        ConsumerSession session = sessions.consumers(header.group());
+        RequestMode mode = context.view().requestMode(header.group(), header.topic());
+        // POP consumers keep no offsets.
+        members = session == null || (mode != null && mode.isPop()) ? List.of() : session.members();
+        isPush = session != null && session.isPush();
+        isBroadcasting = session != null && session.isBroadcasting();
+    }
+
+    /** Must be called before the offset is written, so that no stale commit follows it. */
+    void add(TopicSettings topic, MessageQueue queue, long offset) {
+        PendingReset reset =
+                new PendingReset(
+                        offset,
+                        isBroadcasting ? PendingReset.Scope.EACH_MEMBER : PendingReset.Scope.GROUP,
+                        members,
+                        context.clock());
+        resets.put(queue, reset);
+        sessions.resets().put(header.group(), topic.queue(queue.queueId()), reset);
+    }
+
+    void committed() {
+        resets.values().forEach(PendingReset::committed);
+        if (!isPush) {
+            return;
+        }
+        for (Member member : members) {
+            // After a redirect, these would keep their buffer or their stored offset.
+            if (isBroadcasting || member.isOwnClient() || member.language() != Language.JAVA) {
+                send(member, resets);
+            }
+        }
+        context.timers().schedule(PULL_TIMEOUT_NS, this::sendUndelivered);
+    }
+
+    void cancel() {
+        resets.values().forEach(PendingReset::cancel);
+    }
+
+    /** Encodes offsets in the form that clients of a language read. */
+    private static byte[] encode(Map<MessageQueue, Long> offsets, int language) {
+        ResetOffsetBody body = new ResetOffsetBody(offsets);
+        return language == CPP ? body.encodeAsList() : body.encode();
+    }
+
+    private void sendUndelivered() {
+        Map<MessageQueue, PendingReset> left = new LinkedHashMap<>(resets);
+        left.values().removeIf(PendingReset::isDelivered);
+        members.forEach(member -> send(member, left));
+    }
+
+    private void send(Member member, Map<MessageQueue, PendingReset> queues) {
+        if (queues.isEmpty()) {
+            return;
+        }
+        Map<MessageQueue, Long> offsets = new LinkedHashMap<>();
+        queues.forEach(
+                (queue, reset) -> {
+                    reset.inform(member.channel());
+                    offsets.put(queue, reset.offset());
+                });
+        member.channel()
+                .sendOneWay(
+                        RemotingCommand.request(RequestCode.RESET_CONSUMER_CLIENT_OFFSET)
+                                .asOneWay()
+                                .add("topic", header.topic())
+                                .add("group", header.group())
+                                .add("timestamp", header.timestampMs())
+                                .add("isForce", header.force())
+                                .withBody(encode(offsets, member.language())));
+    }
+}

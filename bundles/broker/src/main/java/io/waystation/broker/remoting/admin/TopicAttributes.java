@@ -1,0 +1,73 @@
+package io.waystation.broker.remoting.admin;
+
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.TopicConfig;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Translates between the topic attributes of RocketMQ's tools and the bits that store them. */
+final class TopicAttributes {
+    private static final String MESSAGE_TYPE = "message.type";
+    private static final int TYPE_SHIFT = Integer.numberOfTrailingZeros(TopicSettings.MESSAGE_TYPE);
+
+    /** The index is part of the disk format. */
+    private static final List<String> TYPES =
+            List.of("", "UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED");
+
+    private TopicAttributes() {}
+
+    /** Parses changes of the form {@code +name=value,-name}. */
+    static Map<String, String> parse(@Nullable String text) {
+        Map<String, String> changes = new LinkedHashMap<>();
+        for (String change : Objects.requireNonNullElse(text, "").split(",", -1)) {
+            String[] parts = change.strip().split("=", 2);
+            changes.put(parts[0], parts.length == 2 ? parts[1] : "");
+        }
+        return changes;
+    }
+
+    /** Returns a topic's attribute bits after changes; attributes that are not named stay. */
+    static int bits(@Nullable TopicSettings before, Map<String, String> changes) {
+        int localFirst = before == null ? 0 : before.permissions() & TopicSettings.LOCAL_FIRST;
+        int type = before == null ? 0 : before.permissions() & TopicSettings.MESSAGE_TYPE;
+        for (Map.Entry<String, String> change : changes.entrySet()) {
+            switch (change.getKey()) {
+                case "+" + TopicConfig.LOCAL_FIRST ->
+                        localFirst =
+                                change.getValue().equals("true") ? TopicSettings.LOCAL_FIRST : 0;
+                case "-" + TopicConfig.LOCAL_FIRST -> localFirst = 0;
+                case "+" + MESSAGE_TYPE -> type = typeBits(change.getValue());
+                case "-" + MESSAGE_TYPE -> type = 0;
+                default -> {
+                    // RocketMQ's other attributes configure its store. Scripts that set them must
+                    // keep working.
+                }
+            }
+        }
+        return localFirst | type;
+    }
+
+    /** Returns the configuration with the topic's attributes. */
+    static TopicConfig addTo(TopicConfig config, TopicSettings topic) {
+        int type = (topic.permissions() & TopicSettings.MESSAGE_TYPE) >> TYPE_SHIFT;
+        TopicConfig typed = type == 0 ? config : config.with(MESSAGE_TYPE, TYPES.get(type));
+        return topic.isLocalFirst() ? typed.with(TopicConfig.LOCAL_FIRST, "true") : typed;
+    }
+
+    private static int typeBits(String name) {
+        int type = TYPES.indexOf(name);
+        if (type < 1) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    MESSAGE_TYPE + " must be one of " + TYPES.subList(1, TYPES.size()));
+        }
+        return type << TYPE_SHIFT;
+    }
+}

@@ -1,0 +1,66 @@
+package io.waystation.broker.remoting.consume;
+
+import io.waystation.broker.group.PopExpired;
+import io.waystation.broker.group.PopReceipt;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Expired POP deliveries, handed to one worker at the pace at which the log commits their retries.
+ * Thread-safe.
+ */
+final class RedeliveryQueue {
+    private static final long IN_FLIGHT_BYTES_MAX = 16L << 20;
+    private static final int IN_FLIGHT_MAX = 4_096;
+
+    /** Further deliveries are dropped here; the group reports them again a few seconds later. */
+    private static final int QUEUED_MAX = 200_000;
+
+    private final SequencedSet<PopExpired> queued = new LinkedHashSet<>();
+    private final Map<PopReceipt, Integer> inFlight = new HashMap<>();
+    private long inFlightBytes;
+    private boolean hasWorker;
+
+    synchronized void add(PopExpired expired) {
+        if (queued.size() < QUEUED_MAX && !inFlight.containsKey(expired.receipt())) {
+            queued.add(expired);
+        }
+    }
+
+    /** Starts a worker, by an action that returns whether it did, if one is needed. */
+    synchronized void ensureWorker(BooleanSupplier start) {
+        if (!hasWorker && isReady()) {
+            hasWorker = start.getAsBoolean();
+        }
+    }
+
+    /** Returns the worker's next delivery, or null if the worker must end. */
+    synchronized @Nullable PopExpired next() {
+        hasWorker = isReady();
+        return hasWorker ? queued.removeFirst() : null;
+    }
+
+    synchronized void started(PopReceipt receipt, int bytes) {
+        if (inFlight.putIfAbsent(receipt, bytes) == null) {
+            inFlightBytes += bytes;
+        }
+    }
+
+    /** Idempotent. */
+    synchronized void finished(PopReceipt receipt) {
+        inFlightBytes -= Objects.requireNonNullElse(inFlight.remove(receipt), 0);
+    }
+
+    private boolean isReady() {
+        return !queued.isEmpty()
+                && inFlightBytes < IN_FLIGHT_BYTES_MAX
+                && inFlight.size() < IN_FLIGHT_MAX;
+    }
+}

@@ -1,0 +1,65 @@
+package io.waystation.broker.remoting.session;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.TopicSettings;
+import io.waystation.spi.env.NodeClock;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Starts running broadcasting consumers at the first message of an added queue. They keep their own
+ * offsets, and would start at the end that the queue has when they notice it. Used on the group's
+ * executor.
+ */
+public final class AddedQueues {
+    private final GroupEngine engine;
+    private final Sessions sessions;
+    private final NodeClock clock;
+
+    /** By topic number, the most read queues seen: consumers have offsets in those. */
+    private final Map<Integer, Integer> knownQueues = new HashMap<>();
+
+    AddedQueues(GroupEngine engine, Sessions sessions, NodeClock clock) {
+        this.engine = engine;
+        this.sessions = sessions;
+        this.clock = clock;
+        engine.view()
+                .topics()
+                .forEach(topic -> knownQueues.put(topic.number(), topic.readQueues()));
+    }
+
+    /** Must be called before the new routes are published. */
+    public void topicsChanged(
+            Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
+        for (TopicSettings topic : changed) {
+            int known = knownQueues.getOrDefault(topic.number(), 0);
+            knownQueues.put(topic.number(), Math.max(known, topic.readQueues()));
+            if (topic.readQueues() > known && engine.isMaster()) {
+                sessions.subscribers(topic.name()).forEach(group -> start(group, topic, known));
+            }
+        }
+        deleted.forEach(topic -> knownQueues.remove(topic.number()));
+    }
+
+    private void start(String group, TopicSettings topic, int firstAdded) {
+        ConsumerSession session = sessions.consumers(group);
+        if (session == null
+                || !session.isBroadcasting()
+                || !session.isPush()
+                || sessions.resets().isFull()) {
+            return;
+        }
+        for (int id = firstAdded; id < topic.readQueues(); id++) {
+            PendingReset reset =
+                    new PendingReset(
+                            engine.view().queue(topic, id).minOffset(),
+                            PendingReset.Scope.ADDED_QUEUE,
+                            session.members(),
+                            clock);
+            reset.committed();
+            sessions.resets().put(group, topic.queue(id), reset);
+        }
+    }
+}

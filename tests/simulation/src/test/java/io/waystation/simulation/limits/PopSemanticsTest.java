@@ -1,0 +1,263 @@
+package io.waystation.simulation.limits;
+
+import static io.waystation.simulation.limits.Requests.bodies;
+import static io.waystation.simulation.limits.Requests.body;
+import static io.waystation.simulation.limits.Requests.createTopic;
+import static io.waystation.simulation.limits.Requests.messages;
+import static io.waystation.simulation.limits.Requests.onQueue;
+import static io.waystation.simulation.limits.Requests.pop;
+import static io.waystation.simulation.limits.Requests.property;
+import static io.waystation.simulation.limits.Requests.reset;
+import static io.waystation.simulation.limits.Requests.send;
+import static io.waystation.simulation.limits.Requests.with;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.buffer.Unpooled;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.header.PopResponseHeader;
+import io.waystation.wire.message.BatchBody;
+import io.waystation.wire.message.PopCheck;
+import io.waystation.wire.message.StoredMessage;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** POP behavior on which RocketMQ's clients and its proxy rely. */
+final class PopSemanticsTest {
+    private static final long HOUR_MS = 3_600_000;
+
+    private OneBroker broker;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        broker = new OneBroker(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        broker.close();
+    }
+
+    @Test
+    void anAcknowledgementWakesAnOrderedPoll() {
+        broker.ok(send("T", "a", ""));
+        broker.ok(send("T", "b", ""));
+        RemotingCommand first = broker.ok(ordered("1"));
+        var waiting = broker.start(waiting(ordered("2")));
+        broker.expect(ResponseCode.POLLING_TIMEOUT, ordered("3"));
+
+        broker.ok(acknowledge(first));
+        assertEquals(List.of("b"), bodies(waiting.join()));
+    }
+
+    @Test
+    void aRepeatedAttemptGetsTheSameMessageWithoutCountingARetry() {
+        broker.ok(send("T", "a", ""));
+        broker.ok(send("T", "b", ""));
+        broker.ok(ordered("1"));
+        broker.ok(ordered("1"));
+
+        RemotingCommand repeated = broker.ok(ordered("1"));
+        assertEquals(List.of("a"), bodies(repeated));
+        assertNull(PopResponseHeader.decode(repeated).attempts());
+        broker.expect(ResponseCode.POLLING_TIMEOUT, ordered("2"));
+        broker.ok(acknowledge(repeated));
+        assertEquals(List.of("b"), bodies(broker.ok(ordered("2"))));
+    }
+
+    @Test
+    void aResetReplaysOpenDeliveries() {
+        broker.ok(send("T", "a", ""));
+        broker.ok(pop("g", "T", HOUR_MS));
+        // Commits the delivery as well.
+        broker.ok(send("Other", "x", ""));
+        var waiting = broker.start(waiting(pop("g", "T", HOUR_MS)));
+
+        broker.ok(reset("g", "T", 0));
+        assertEquals(List.of("a"), bodies(waiting.join()));
+    }
+
+    @Test
+    void groupsWithAmbiguousNamesKeepTheirRetriesApart() {
+        broker.ok(send("c", "for a_b", ""));
+        broker.ok(createTopic("b_c", 1, 1));
+        broker.ok(pop("a_b", "c", 1));
+        assertEquals("for a_b", body(broker.receive(() -> pop("a_b", "c", HOUR_MS)).getFirst()));
+
+        broker.expect(ResponseCode.POLLING_TIMEOUT, pop("a", "b_c", HOUR_MS));
+    }
+
+    @Test
+    void doesNotPopTheRetriesOfAPushGroup() {
+        broker.ok(createTopic("T", 1, 1));
+        broker.ok(send("%RETRY%g_T", "for group g_T", ""));
+        broker.expect(ResponseCode.POLLING_TIMEOUT, pop("g", "T", HOUR_MS));
+    }
+
+    @Test
+    void retriesAndReceiptsOfFeatureLevel1StayValid() {
+        restart(ClusterFeatures.fixed(FeatureLevel.V1, new ClusterId("test")));
+        broker.ok(send("T", "a", ""));
+        broker.ok(send("T", "b", ""));
+        broker.ok(pop("g", "T", 1));
+        broker.message("%RETRY%g_T", 1);
+        StoredMessage open =
+                messages(broker.ok(with(pop("g", "T", HOUR_MS), "maxMsgNums", 1))).getFirst();
+
+        restart(ClusterFeatures.latest());
+        broker.ok(acknowledge("%RETRY%g_T", open.property("POP_CK")));
+        assertEquals(List.of("b"), bodies(broker.ok(pop("g", "T", HOUR_MS))));
+    }
+
+    @Test
+    void aClientWithoutRetryTopicV2CanAcknowledgeARetry() {
+        broker.ok(send("T", "a", ""));
+        broker.ok(pop("g", "T", 1));
+        StoredMessage retry = broker.receive(() -> pop("g", "T", HOUR_MS)).getFirst();
+        broker.ok(acknowledge("T", retry.property("POP_CK")));
+    }
+
+    @Test
+    void deletingATopicDeletesItsRetries() {
+        broker.ok(send("T", "old", ""));
+        broker.ok(pop("g", "T", 1));
+        broker.message("%RETRY%g+T", 0);
+        broker.ok(RemotingCommand.request(RequestCode.DELETE_TOPIC_IN_BROKER).add("topic", "T"));
+        broker.ok(send("T", "new", ""));
+        assertEquals(List.of("new"), bodies(broker.ok(pop("g", "T", HOUR_MS))));
+    }
+
+    @Test
+    void oneRequestSkipsThousandsOfFilteredMessages() {
+        sendUnwanted();
+        broker.ok(send("T", "wanted", property("k", 1)));
+        assertEquals(List.of("wanted"), bodies(broker.ok(filtered())));
+    }
+
+    @Test
+    @Tag("full")
+    void findsAMatchBehind300000Messages() {
+        for (int i = 0; i < 30; i++) {
+            sendUnwanted();
+        }
+        broker.ok(send("T", "wanted", property("k", 1)));
+        assertTimeout(
+                Duration.ofSeconds(20),
+                () -> assertEquals(List.of("wanted"), bodies(broker.ok(waiting(filtered())))));
+    }
+
+    @Test
+    @Tag("full")
+    void redeliversLargeMessagesThatExpireTogether() {
+        String large = "x".repeat(3 << 20);
+        for (int i = 0; i < 200; i++) {
+            broker.ok(send("T", large, ""));
+        }
+        List<RemotingCommand> expiries = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            RemotingCommand expiry =
+                    RemotingCommand.request(RequestCode.CHANGE_MESSAGE_INVISIBLETIME)
+                            .add("invisibleTime", 1);
+            acknowledge(broker.ok(with(pop("g", "T", HOUR_MS), "maxMsgNums", 1)))
+                    .forEachField(expiry::add);
+            expiries.add(expiry);
+        }
+
+        expiries.stream().map(broker::start).toList().forEach(CompletableFuture::join);
+        assertTimeout(Duration.ofSeconds(60), () -> broker.message("%RETRY%g+T", 199));
+    }
+
+    @Test
+    void aNotificationReportsMessagesWithoutTakingThem() {
+        broker.ok(createTopic("T", 1, 1));
+        var first = broker.start(waiting(notification()));
+        var second = broker.start(waiting(notification()));
+        assertFalse(broker.ok(notification()).requiredBoolean("hasMsg"));
+
+        broker.ok(send("T", "a", ""));
+        assertTrue(first.join().requiredBoolean("hasMsg"));
+        assertTrue(second.join().requiredBoolean("hasMsg"));
+        assertEquals(List.of("a"), bodies(broker.ok(pop("g", "T", HOUR_MS))));
+        assertFalse(broker.ok(notification()).requiredBoolean("hasMsg"));
+    }
+
+    private void restart(ClusterFeatures features) {
+        broker.features = features;
+        broker.reopen();
+        broker.attach();
+    }
+
+    private void sendUnwanted() {
+        ByteBuffer batch = ByteBuffer.allocate(1 << 20);
+        for (int i = 0; i < 10_000; i++) {
+            BatchBody.append(
+                    batch,
+                    0,
+                    ByteBuffer.allocate(1),
+                    StandardCharsets.UTF_8.encode(property("k", 0)));
+        }
+        broker.ok(
+                send("T", "", "")
+                        .add("batch", true)
+                        .withBody(Unpooled.wrappedBuffer(batch.flip())));
+    }
+
+    private static RemotingCommand filtered() {
+        return pop("g", "T", HOUR_MS).add("expType", "SQL92").add("exp", "k = 1");
+    }
+
+    private static RemotingCommand notification() {
+        return onQueue(RequestCode.NOTIFICATION, "g", "T", -1).add("pollTime", 0);
+    }
+
+    private static RemotingCommand waiting(RemotingCommand request) {
+        return with(request, "pollTime", 60_000);
+    }
+
+    private static RemotingCommand ordered(String attemptId) {
+        return with(pop("g", "T", HOUR_MS), "maxMsgNums", 1)
+                .add("order", true)
+                .add("attemptId", attemptId);
+    }
+
+    private static RemotingCommand acknowledge(RemotingCommand popped) {
+        PopResponseHeader header = PopResponseHeader.decode(popped);
+        long offset = header.startOffset(PopCheck.NORMAL, 0);
+        PopCheck check =
+                new PopCheck(
+                        header.popTimeMs(),
+                        HOUR_MS,
+                        header.reviveQueue(),
+                        PopCheck.NORMAL,
+                        "broker-a",
+                        0);
+        return acknowledge("T", check.at(offset, offset).encode());
+    }
+
+    private static RemotingCommand acknowledge(String topic, String receipt) {
+        return onQueue(RequestCode.ACK_MESSAGE, "g", topic, 0)
+                .add("extraInfo", receipt)
+                .add("offset", PopCheck.decode(receipt).offset());
+    }
+}
