@@ -46,33 +46,30 @@ public final class ConsoleComponent {
 
     /** Of the node; DS turns {@code _} into {@code .}. */
     public @interface Settings {
-        String bind_address() default "127.0.0.1";
+        String bind_address();
 
-        String advertised_address() default "";
+        String advertised_address();
 
-        String node_id() default "node-1";
+        String node_id();
 
         /** Absolute path of the node's data. */
         String data_folder();
 
-        /** Empty: bind.address. */
-        String console_address() default "";
+        String console_address();
 
-        /** 0 = choose one. */
-        int console_port() default 8180;
+        int console_port();
 
-        boolean console_tls() default false;
+        boolean console_tls();
 
-        boolean console_insecure() default false;
+        boolean console_insecure();
 
-        boolean metrics_openToLoopback() default true;
+        boolean metrics_openToLoopback();
 
-        /** Relative to the node's home; empty: the node makes its own. */
-        String console_tls_keystore() default "";
+        String console_tls_keystore();
 
-        String console_tls_passwordFile() default "";
+        String console_tls_passwordFile();
 
-        String[] node_roles() default {};
+        String[] node_roles();
     }
 
     private final BundleContext context;

@@ -9,6 +9,10 @@ import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.ZonePolicy;
 import io.waystation.spi.route.ZoneNetworks;
+import io.waystation.spi.settings.Scope;
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,86 +23,47 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Which keys the configuration document may have, and which values. */
+/** The keys of the configuration document and their valid values. Immutable. */
 public final class ConfigurationCatalogue {
     private static final String RAFT = "raft";
-    private static final Choice STRATEGIES = new Choice(List.of("sync", "async", RAFT));
 
-    /** Of each broker group: {@code group.NAME.OPTION}. */
-    public static final List<Option> GROUP_OPTIONS =
-            List.of(
-                    new Option(
-                            "minInSync",
-                            new Whole(1, 99),
-                            "The smallest number of replicas in sync, the master among them, with"
-                                    + " which strategy sync takes writes."),
-                    new Option(
-                            "belowMinimum",
-                            new Choice(List.of("refuse", "degrade")),
-                            "What strategy sync does with fewer: refuse writes, or go on with"
-                                    + " those that there are."),
-                    new Option(
-                            "inSyncLagMs",
-                            new Whole(1, 3_600_000),
-                            "A replica that holds a commit back for longer, in milliseconds, is"
-                                    + " no longer in sync until it has caught up."),
-                    new Option(
-                            GroupOptions.STRATEGY,
-                            STRATEGIES,
-                            "When a send is answered: sync, when every replica in sync has the"
-                                    + " message; async, when the master has it; raft, when more"
-                                    + " than half of the replicas have it, which then elect their"
-                                    + " master themselves."),
-                    new Option(
-                            GroupOptions.RETENTION_HOURS,
-                            new Whole(0, 500_000),
-                            "Messages older than this are deleted, read or not. 0: none is, for its"
-                                    + " age."),
-                    new Option(
-                            GroupOptions.RETENTION_BYTES,
-                            new Whole(0, 1_000_000_000_000_000L),
-                            "Size of the group's log beyond which its oldest messages are deleted."
-                                    + " 0: no bound."),
-                    new Option(
-                            Configuration.MEMBERS,
-                            new Nodes(),
-                            "Nodes that have a replica, the preferred master first. To change it,"
-                                    + " broker-group add-replica and remove-replica look first"
-                                    + " whether it can be."),
-                    new Option(
-                            ZonePolicy.MIN_ZONES,
-                            new Whole(1, 9),
-                            "The number of zones that must store a message before strategy sync or"
-                                    + " raft acknowledges it. Default: 1."),
-                    new Option(
-                            ZonePolicy.BELOW_MIN_ZONES,
-                            new Choice(List.of("refuse", "degrade")),
-                            "What the group does while fewer zones are in sync: refuse writes (the"
-                                    + " default), or continue in the surviving zones."));
+    private static final Setting MEMBERS =
+            Setting.group(
+                    Configuration.MEMBERS,
+                    new NodeList(),
+                    "Nodes that host a replica, preferred master first. Change it with"
+                            + " 'broker-group add-replica' and 'remove-replica', which check the"
+                            + " preconditions.");
 
-    /** Of each node: {@code node.NAME.OPTION}. */
-    public static final Option DRAINED =
-            new Option(
-                    Configuration.DRAINED,
-                    new Choice(List.of("true")),
-                    "The node is not to be master of anything while another replica can be.");
+    /** The options of each broker group: {@code group.NAME.OPTION}. */
+    public static final List<Setting> GROUP_OPTIONS =
+            Stream.concat(SettingsCatalog.of(Scope.GROUP).stream(), Stream.of(MEMBERS)).toList();
 
-    /** Of the cluster. */
-    public static final Option VOTERS =
-            new Option(
+    private static final Setting DRAINED =
+            cluster(
+                    "node.NAME." + Configuration.DRAINED,
+                    new ValueType.Choice(List.of("true")),
+                    "The node does not become master of any group while another replica is"
+                            + " eligible.");
+
+    private static final Setting VOTERS =
+            cluster(
                     Configuration.VOTERS,
-                    new Nodes(),
-                    "Nodes that together decide who is master. To change it, voter add and voter"
-                            + " remove say first what that means.");
+                    new NodeList(),
+                    "Voters of the controller. Change them with 'voter add' and 'voter remove',"
+                            + " which preview the effect.");
 
-    /** Of each zone: {@code zone.NAME.OPTION}. */
-    public static final Option NETWORKS =
-            new Option(
-                    "networks",
-                    new Networks(),
-                    "Where clients are that belong to the zone unless they declare another.");
+    private static final Setting NETWORKS =
+            cluster(
+                    "zone.NAME.networks",
+                    new NetworkList(),
+                    "Networks whose clients belong to the zone unless they declare another. Write"
+                            + " the zone's name in lower case.");
 
-    /** More make decisions slower, and none safer. */
+    /** The keys that do not belong to a broker group. */
+    public static final List<Setting> CLUSTER_OPTIONS = List.of(DRAINED, NETWORKS, VOTERS);
+
+    /** More voters make decisions slower but no safer. */
     public static final int VOTERS_MAX = 5;
 
     /** Group options that nodes at feature level 1 would ignore. */
@@ -109,99 +74,77 @@ public final class ConfigurationCatalogue {
             Pattern.compile("node\\.([A-Za-z0-9._-]{1,64})\\." + Configuration.DRAINED);
 
     private static final Pattern ZONE_KEY =
-            Pattern.compile("zone\\.[a-z0-9][a-z0-9._-]{0,62}\\." + NETWORKS.name());
+            Pattern.compile("zone\\.[a-z0-9][a-z0-9._-]{0,62}\\.networks");
 
     private static final Pattern KEY = Pattern.compile("group\\.([A-Za-z0-9_-]{1,64})\\.(\\w+)");
 
     private ConfigurationCatalogue() {}
 
-    /**
-     * An option of a broker group.
-     *
-     * @param description a sentence for people
-     */
-    public record Option(String name, Values values, String description) {}
-
-    /** Which values there are; says so to people. */
-    public sealed interface Values {
-        boolean allow(String value);
+    private static Setting cluster(String key, ValueType type, String description) {
+        return new Setting(Scope.CLUSTER, key, type, "", description);
     }
 
-    private record Whole(long min, long max) implements Values {
-        @Override
-        public boolean allow(String value) {
-            // As it is written out again, so that one number has one text.
-            return value.matches("0|[1-9][0-9]{0,17}")
-                    && Long.parseLong(value) >= min
-                    && Long.parseLong(value) <= max;
-        }
-
-        @Override
-        public String toString() {
-            return "a number from " + min + " to " + max;
-        }
-    }
-
-    private record Nodes() implements Values {
+    private record NodeList() implements ValueType {
         private static final String NODE = "[A-Za-z0-9._-]{1,64}";
 
         @Override
-        public boolean allow(String value) {
-            List<String> names = List.of(value.split("\\+", -1));
-            return names.stream().allMatch(name -> name.matches(NODE))
-                    && names.stream().distinct().count() == names.size();
+        public Object parse(String text) {
+            List<String> names = List.of(text.split("\\+", -1));
+            if (names.stream().filter(name -> name.matches(NODE)).distinct().count()
+                    < names.size()) {
+                throw new IllegalArgumentException(text);
+            }
+            return text;
         }
 
         @Override
-        public String toString() {
-            return "names of nodes, between +";
+        public String range() {
+            return "node names separated by +";
         }
     }
 
-    private record Networks() implements Values {
+    private record NetworkList() implements ValueType {
         @Override
-        public boolean allow(String value) {
-            if (value.equals(Configuration.NO_NETWORKS)) {
-                return true;
+        public Object parse(String text) {
+            if (text.equals(Configuration.NO_NETWORKS)) {
+                return text;
             }
             try {
                 ZoneNetworks unused =
                         ZoneNetworks.of(
-                                Stream.of(value.split("\\+", -1))
+                                Stream.of(text.split("\\+", -1))
                                         .map(network -> "zone@" + network)
                                         .toList());
-                return true;
+                return text;
             } catch (WaystationException e) {
-                return false;
+                throw new IllegalArgumentException(text, e);
             }
         }
 
         @Override
-        public String toString() {
-            return "networks such as 10.1.0.0/16, between +, or " + Configuration.NO_NETWORKS;
-        }
-    }
-
-    private record Choice(List<String> choices) implements Values {
-        @Override
-        public boolean allow(String value) {
-            return choices.contains(value);
-        }
-
-        @Override
-        public String toString() {
-            return String.join(" or ", choices);
+        public String range() {
+            return "networks such as 10.1.0.0/16 separated by +, or " + Configuration.NO_NETWORKS;
         }
     }
 
     /**
-     * Checks one value of the document, and that it is of something that there is.
+     * Converts a group option as a user wrote it ({@code 3d}, {@code SYNC}) to the form that {@link
+     * #check} accepts.
+     */
+    public static String normalize(String key, String value) {
+        Matcher matcher = KEY.matcher(key);
+        Setting option = matcher.matches() ? option(matcher.group(2)) : null;
+        return option == null ? value : option.normalize(value);
+    }
+
+    /**
+     * Validates one value of the document, and that its group or node exists.
      *
      * @param state of the controller now
      * @throws WaystationException ({@code ERROR}) that says what may be there instead
      */
     public static void check(String key, String value, ControllerState state) {
-        if (key.equals(VOTERS.name())) {
+        if (key.equals(VOTERS.key())) {
             checkValue(key, value, VOTERS);
             if (value.split("\\+").length > VOTERS_MAX) {
                 throw refused(key + " names more than " + VOTERS_MAX + " nodes");
@@ -219,16 +162,16 @@ public final class ConfigurationCatalogue {
             return;
         }
         Matcher matcher = KEY.matcher(key);
-        Option option = matcher.matches() ? option(matcher.group(2)) : null;
+        Setting option = matcher.matches() ? option(matcher.group(2)) : null;
         if (option == null) {
-            throw refused("There is no key " + key + ": keys are " + keys());
+            throw refused("Unknown key " + key + "; the keys are " + keys());
         }
         GroupRecord group = state.group(new GroupName(matcher.group(1)));
         if (group == null) {
-            throw refused("There is no group " + matcher.group(1) + ", which " + key + " is of");
+            throw refused("There is no group " + matcher.group(1) + " (in " + key + ")");
         }
         checkValue(key, value, option);
-        if (option.name().equals(GroupOptions.STRATEGY) && value.equals(RAFT)) {
+        if (option.key().equals(GroupOptions.STRATEGY) && value.equals(RAFT)) {
             checkForced(group);
         }
     }
@@ -252,8 +195,8 @@ public final class ConfigurationCatalogue {
                         (node, registration) ->
                                 Check.input(
                                         registration.report().identity().forcesToDevice(),
-                                        "Group %s cannot change to strategy raft: that wants"
-                                                + " store.flush=sync, and node %s has another",
+                                        "Group %s cannot change to strategy raft: it requires"
+                                                + " store.flush=sync, which node %s does not use",
                                         group.group(),
                                         node));
     }
@@ -264,33 +207,28 @@ public final class ConfigurationCatalogue {
                         .flatMap(group -> group.members().stream())
                         .anyMatch(member -> member.value().equals(node));
         if (!isKnown) {
-            throw refused("There is no replica on a node " + node + ", which " + key + " is of");
+            throw refused("There is no replica on a node " + node + " (in " + key + ")");
         }
     }
 
-    private static void checkValue(String key, String value, Option option) {
-        if (!option.values().allow(value)) {
-            throw refused(key + " is '" + value + "': it has to be " + option.values());
+    private static void checkValue(String key, String value, Setting option) {
+        if (!option.isNormalized(value)) {
+            throw refused(key + " must be " + option.type().range() + ", not '" + value + "'");
         }
     }
 
-    private static @Nullable Option option(String name) {
+    private static @Nullable Setting option(String name) {
         return GROUP_OPTIONS.stream()
-                .filter(option -> option.name().equals(name))
+                .filter(option -> option.key().equals(name))
                 .findFirst()
                 .orElse(null);
     }
 
     private static String keys() {
-        return GROUP_OPTIONS.stream()
-                .map(option -> "group.NAME." + option.name())
-                .collect(
-                        Collectors.joining(
-                                ", ",
-                                "",
-                                ", node.NAME.%s, zone.NAME.%s (in small letters), %s"
-                                        .formatted(
-                                                DRAINED.name(), NETWORKS.name(), VOTERS.name())));
+        return Stream.concat(
+                        GROUP_OPTIONS.stream().map(option -> "group.NAME." + option.key()),
+                        CLUSTER_OPTIONS.stream().map(Setting::key))
+                .collect(Collectors.joining(", "));
     }
 
     private static WaystationException refused(String message) {

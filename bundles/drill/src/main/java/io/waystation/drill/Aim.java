@@ -60,7 +60,7 @@ final class Aim {
     private String another(ClusterPlan.Group group, String than) {
         List<String> others = group.nodes().stream().filter(node -> !node.equals(than)).toList();
         if (others.isEmpty()) {
-            throw new ClusterException("Group " + group.name() + " has no replica but on " + than);
+            throw new ClusterException("Group " + group.name() + " has a replica only on " + than);
         }
         return others.get(random.nextInt(others.size()));
     }

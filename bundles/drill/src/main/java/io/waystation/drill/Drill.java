@@ -106,7 +106,7 @@ public final class Drill {
             long startNs = System.nanoTime();
             for (int i = 0; i < options.rounds(); i++) {
                 if (System.nanoTime() - startNs > options.limit().toNanos()) {
-                    patience.say("no more time: " + i + " rounds are done");
+                    patience.say("time limit reached after " + i + " rounds");
                     break;
                 }
                 // As a cluster does by itself when nothing has happened for some minutes.
@@ -155,7 +155,7 @@ public final class Drill {
             }
             cluster.awaitInSync(RECOVERY_LIMIT);
         }
-        throw new ClusterException("Masters do not stay where " + fault.word() + " wants them");
+        throw new ClusterException("Failed to place the masters for fault " + fault.word());
     }
 
     private void round(int index, Fault fault) {
@@ -176,7 +176,7 @@ public final class Drill {
         }
         harm.end(fault, node);
         awaitSends(round);
-        patience.say("sends go on after " + stopMs(round) + " ms");
+        patience.say("sends resumed after " + stopMs(round) + " ms");
     }
 
     /** Groups with a replica there. */
@@ -245,7 +245,7 @@ public final class Drill {
         long target = history.acknowledgedCount() + options.ratePerSecond() * (long) ms / 1_000;
         patience.await(
                 RECOVERY_LIMIT,
-                () -> history.acknowledgedCount() < target ? "the load does not go on" : "");
+                () -> history.acknowledgedCount() < target ? "the load has stalled" : "");
     }
 
     /** Until the consumers have everything, or no more comes: then the verdict says it. */

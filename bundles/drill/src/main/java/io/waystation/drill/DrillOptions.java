@@ -40,7 +40,7 @@ public record DrillOptions(
                     "the rate must be 1 to " + RATE_MAX + ": " + ratePerSecond);
         }
         if (!limit.isPositive()) {
-            throw new IllegalArgumentException("the time must be more than nothing: " + limit);
+            throw new IllegalArgumentException("the time limit must be positive: " + limit);
         }
         faults = List.copyOf(faults);
     }

@@ -72,11 +72,11 @@ public record DrillReport(
                                             stop -> stop.clientsMs().getOrDefault(kind, -1L)));
         }
         longestStopMs.forEach(
-                (kind, ms) -> line(text, "longest stop of %s clients: %d ms", kind, ms));
+                (kind, ms) -> line(text, "longest outage of %s clients: %d ms", kind, ms));
         failed.forEach((kind, sends) -> line(text, "%s sends that failed: %d", kind, sends));
         line(
                 text,
-                "sent %d: acknowledged %d, refused %d, unknown %d; stored %d, of them again %d;"
+                "sent %d: acknowledged %d, refused %d, unknown %d; stored %d, duplicates %d;"
                         + " received %d",
                 verdict.sent(),
                 verdict.acknowledged(),
@@ -93,7 +93,7 @@ public record DrillReport(
                                     .limit(CASES_SHOWN_MAX)
                                     .forEach(found -> line(text, "    %s", found));
                         });
-        line(text, "%s", isGood() ? "GOOD: what was promised was held" : "BAD");
+        line(text, "%s", isGood() ? "GOOD: all guarantees held" : "BAD");
         return text.toString();
     }
 

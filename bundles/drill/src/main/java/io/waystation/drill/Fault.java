@@ -5,17 +5,17 @@ import java.util.stream.Collectors;
 
 /** What a drill does to a cluster. */
 public enum Fault {
-    KILL("kill", "kill -9 of the node of a group's master that leads the controller, too"),
-    KILL_MASTER("kill-master", "kill -9 of the node of a group's master; another leads"),
+    KILL("kill", "kill -9 of a master that is also the controller leader"),
+    KILL_MASTER("kill-master", "kill -9 of a master that is not the controller leader"),
     KILL_SLAVE("kill-slave", "kill -9 of the node of a slave"),
     STOP("stop", "SIGTERM for the node of a group's master"),
     PAUSE("pause", "the node of a group's master is frozen for 5 s"),
-    STALL("stall", "the same for 0.3 s, with all cores busy: nobody may be elected"),
-    CUT("cut", "the node of a master that leads the controller, too, is cut off for 5 s"),
-    MUTE("mute", "the same, but only what it sends is held up"),
-    DEAF("deaf", "the same, but only what is sent to it is held up"),
-    CUT_CONTROLLER("cut-controller", "the same, but only those to nodes without its groups"),
-    FLAP("flap", "its connections are cut and whole in turn for 10 s, half a second each"),
+    STALL("stall", "a master is paused for 0.3 s with all cores busy; no election may follow"),
+    CUT("cut", "a master that is also the controller leader is partitioned for 5 s"),
+    MUTE("mute", "like cut, for outgoing traffic only"),
+    DEAF("deaf", "like cut, for incoming traffic only"),
+    CUT_CONTROLLER("cut-controller", "like cut, only towards nodes without its groups"),
+    FLAP("flap", "a master's connections fail and recover every 0.5 s for 10 s"),
     RESTART_ALL("restart-all", "kill -9 of all nodes, which are started again");
 
     private final String word;
@@ -54,7 +54,10 @@ public enum Fault {
                 .orElseThrow(
                         () ->
                                 new IllegalArgumentException(
-                                        "no fault '" + word + "'; there are " + words()));
+                                        "unknown fault '"
+                                                + word
+                                                + "'; expected one of "
+                                                + words()));
     }
 
     /** All that there are, for messages. */

@@ -63,8 +63,8 @@ import java.util.Objects;
 @Command(
         name = "waystation",
         description =
-                "Runs and controls a Waystation node, a message-queue appliance for RocketMQ"
-                        + " clients; sends, receives and looks after messages.",
+                "Runs and administers Waystation, a message-queue appliance for RocketMQ and JMS"
+                        + " clients.",
         subcommands = {
             RunCommand.class,
             StartCommand.class,
@@ -101,9 +101,9 @@ import java.util.Objects;
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "Exit codes: 0 stopped or done, 1 failed, 2 bad usage or configuration, 3 already"
+            "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration, 3 already"
                     + " running.",
-            "Settings are in <home>/etc/waystation.properties, each explained where it stands."
+            "Settings are described in <home>/etc/waystation.properties."
         })
 public final class Main implements Runnable, GlobalOptions {
 
@@ -113,19 +113,16 @@ public final class Main implements Runnable, GlobalOptions {
             names = "--home",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
-            description = {
-                "Where everything of the node lives that changes: etc, data, log.",
-                "Made with defaults if absent. Not given: $"
-                        + HOME_VARIABLE
-                        + ", or the installed tree itself."
-            })
+            description =
+                    "Home directory of the node, with etc, data and log; created if it is missing."
+                            + " Default: $WAYSTATION_HOME, or the installation directory.")
     private @Nullable Path home;
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             scope = ScopeType.INHERIT,
-            description = "Explains this command.")
+            description = "Shows the help for this command.")
     @SuppressWarnings("UnusedVariable") // read by the command line
     private boolean help;
 
@@ -201,7 +198,7 @@ public final class Main implements Runnable, GlobalOptions {
     public void run() {
         if (spec != null) {
             throw new ParameterException(
-                    spec.commandLine(), "Say what to do: waystation help lists it");
+                    spec.commandLine(), "Missing command; see 'waystation help'");
         }
     }
 

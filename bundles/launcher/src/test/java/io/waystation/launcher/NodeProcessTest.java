@@ -238,7 +238,7 @@ class NodeProcessTest {
         assertEquals(1, NodeProcess.run(tree, home, "status").exitCode());
         NodeProcess nothing = NodeProcess.run(tree, home, "stop");
         assertEquals(0, nothing.exitCode());
-        assertTrue(nothing.out().contains("No node runs on"), nothing::out);
+        assertTrue(nothing.out().contains("No node is running in"), nothing::out);
     }
 
     @Test
@@ -291,7 +291,7 @@ class NodeProcessTest {
 
         assertEquals(1, run.exitCode());
         assertTrue(
-                run.err().contains("sample.Role does not start: the sample's disk is full"),
+                run.err().contains("sample.Role failed to start: the sample's disk is full"),
                 run::err);
         assertEquals("", run.out());
     }
@@ -317,7 +317,7 @@ class NodeProcessTest {
             node.awaitReady();
 
             assertEquals(1, node.terminate().exitCode());
-            assertTrue(node.err().contains("Not stopped after 5 s"), node::err);
+            assertTrue(node.err().contains("timed out after 5 s"), node::err);
             assertTrue(node.err().contains("bundle sample.role"), node::err);
             assertTrue(node.err().contains("sample.Role.stop"), node::err);
         }
@@ -332,7 +332,7 @@ class NodeProcessTest {
         NodeProcess run = NodeProcess.run(tree, home, "run", "-D", "nameserver.port=0");
 
         assertEquals(1, run.exitCode());
-        assertTrue(run.err().contains("Bundle sample.incomplete does not start"), run::err);
+        assertTrue(run.err().contains("Bundle sample.incomplete failed to start"), run::err);
         assertTrue(run.err().contains("org.nowhere"), run::err);
     }
 }

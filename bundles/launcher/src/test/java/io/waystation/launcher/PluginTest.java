@@ -72,7 +72,7 @@ class PluginTest {
             plugin(store, "2.0.0", trace).writeTo(plugins);
             node.await("the next store", () -> lines(trace).contains("+" + store + " 2.0.0"));
             plugin("waystation-spi", "2.0.0", trace).writeTo(plugins);
-            node.awaitLog("waystation-spi is a part of the node that changes with the whole node");
+            node.awaitLog("waystation-spi cannot be replaced while the node runs");
             assertEquals(0, node.terminate().exitCode());
         }
         try (NodeProcess node = NodeProcess.start(tree, home, "run")) {
@@ -80,7 +80,7 @@ class PluginTest {
             SampleBundle.named(store, "3.0.0")
                     .header("Import-Package", "org.nowhere")
                     .writeTo(plugins);
-            node.awaitLog("does not start; the installation's own is used again");
+            node.awaitLog("failed to start; reverted to the installed bundle");
             plugin(store, "4.0.0", trace).writeTo(plugins);
             node.await("the mended store", () -> lines(trace).contains("+" + store + " 4.0.0"));
             Files.delete(plugins.resolve(store + ".jar"));
@@ -112,7 +112,7 @@ class PluginTest {
                 .writeTo(tree.plugins());
         try (NodeProcess node = NodeProcess.start(tree, folder.resolve("home"), "run")) {
             node.awaitReady();
-            node.awaitLog("does not start; the installation's own is used again");
+            node.awaitLog("failed to start; reverted to the installed bundle");
             assertEquals(List.of("+" + store + " 1.0.0"), lines(trace));
         }
     }
@@ -130,7 +130,7 @@ class PluginTest {
             node.awaitLog("not-a-jar.jar is not a plugin");
             SampleBundle.named("plain", "1.0.0").without("Bundle-SymbolicName").writeTo(plugins);
             node.awaitLog(
-                    "plain.jar is not a plugin and is left alone: its manifest has no"
+                    "plain.jar is not a plugin and is ignored: its manifest has no"
                             + " Bundle-SymbolicName");
             SampleBundle.named("lonely", "1.0.0")
                     .header("Import-Package", "org.nowhere")

@@ -64,11 +64,11 @@ public final class DrLinkComponent {
 
         String data_folder();
 
-        String dr_site() default "";
+        String dr_site();
 
-        String[] dr_nodes() default {};
+        String[] dr_nodes();
 
-        String[] dr_witness() default {};
+        String[] dr_witness();
 
         int dr_port();
 

@@ -126,7 +126,7 @@ final class BackupCommandTest extends ClientTest {
                 1,
                 "no replica of a group nowhere",
                 run("backup", "create", "--group", "nowhere", "--to", to + "2"));
-        assertSays(3, "A node runs on", run("backup", "restore", to, "--replace"));
+        assertSays(3, "A node is running in", run("backup", "restore", to, "--replace"));
         closeClients();
         node.stop();
 

@@ -72,7 +72,7 @@ final class LocalClusterTest {
         assertEquals("down", harmed.at("/nodes/1/replicas/0/role").asText());
         Outcome again = cluster("kill", "n2");
         assertEquals(1, again.code());
-        assertEquals("waystation: Node n2 does not run", again.err().strip());
+        assertEquals("waystation: Node n2 is not running", again.err().strip());
         assertEquals(1, cluster("kill", "n9").code());
         assertEquals(2, cluster("start", "--nodes", "3").code(), "there is one");
 

@@ -40,19 +40,16 @@ public final class ControllerComponent {
 
     /** Of the node; DS turns {@code _} into {@code .}. */
     public @interface Settings {
-        String node_id() default "node-1";
+        String node_id();
 
         /** Absolute path. */
         String data_folder();
 
-        /** All of the cluster, {@code id@host:port}. */
-        String[] cluster_nodes() default {};
+        String[] cluster_nodes();
 
-        /** Ids; none = chosen from the nodes. */
-        String[] controller_voters() default {};
+        String[] controller_voters();
 
-        /** {@code name@node+node}. */
-        String[] broker_groups() default {};
+        String[] broker_groups();
     }
 
     private final ControllerNode node;

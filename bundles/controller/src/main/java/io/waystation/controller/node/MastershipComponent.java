@@ -24,8 +24,7 @@ public final class MastershipComponent {
 
     /** Of the node; DS turns {@code _} into {@code .}. */
     public @interface Settings {
-        /** All of the cluster; none = this node is alone. */
-        String[] cluster_nodes() default {};
+        String[] cluster_nodes();
     }
 
     private final ComponentContext context;

@@ -17,7 +17,7 @@ record Availability(ClusterPlan plan) {
     /** Groups without a master that takes messages, in words; empty: there are none. */
     String missing(ClusterStatus status) {
         return those(
-                "no master that takes messages: ",
+                "no writable master: ",
                 status,
                 (site, group) ->
                         inSync(site, group) >= Math.min(IN_SYNC_MIN, group.nodes().size()));

@@ -111,7 +111,7 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
                                 new ClusterException(
                                         "No node "
                                                 + name
-                                                + "; there are "
+                                                + "; expected one of "
                                                 + String.join(", ", plan.nodeNames())));
     }
 

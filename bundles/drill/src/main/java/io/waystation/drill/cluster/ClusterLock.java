@@ -23,8 +23,7 @@ final class ClusterLock implements AutoCloseable {
                             StandardOpenOption.WRITE);
             if (!isOurs(channel)) {
                 channel.close();
-                throw new ClusterException(
-                        "Another command is at work on the cluster in " + folder);
+                throw new ClusterException("Another command is using the cluster in " + folder);
             }
         } catch (IOException e) {
             throw new ClusterException("Cannot lock " + folder + ": " + e, e);
@@ -44,7 +43,7 @@ final class ClusterLock implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException e) {
-            throw new ClusterException("The lock cannot be given back: " + e, e);
+            throw new ClusterException("Failed to release the lock: " + e, e);
         }
     }
 }

@@ -19,8 +19,8 @@ public final class FreePorts {
     private FreePorts() {}
 
     /**
-     * The first of so many free ports in a row, chosen by chance so that two who choose at the same
-     * time hardly meet.
+     * The first of so many consecutive free ports, chosen by chance so that two who choose at the
+     * same time hardly meet.
      *
      * @throws ClusterException when none is found
      */
@@ -32,7 +32,7 @@ public final class FreePorts {
             }
         }
         throw new ClusterException(
-                "No " + count + " free ports in a row between " + FIRST + " and " + LAST);
+                "No " + count + " consecutive free ports between " + FIRST + " and " + LAST);
     }
 
     private static boolean isFree(int port) {

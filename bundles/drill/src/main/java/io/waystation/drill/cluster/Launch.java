@@ -53,7 +53,7 @@ record Launch(Path program, Function<String, List<String>> entrance) {
                 throw new ClusterException(
                         "Node "
                                 + node.name()
-                                + " has ended:\n"
+                                + " has exited:\n"
                                 + String.join(
                                         "\n",
                                         said.subList(

@@ -94,7 +94,7 @@ public final class LocalCluster implements AutoCloseable {
             Launch launch,
             Consumer<String> progress) {
         if (exists(folder)) {
-            throw new ClusterException("There is a cluster in " + folder + " already");
+            throw new ClusterException("A cluster already exists in " + folder);
         }
         boolean isLinked = plan.sites() != SiteLayout.ONE;
         int portsOfNode = ClusterNode.PORTS_OF_NODE + plan.groups() + (isLinked ? 1 : 0);
@@ -132,7 +132,8 @@ public final class LocalCluster implements AutoCloseable {
             Files.createDirectories(node.output().getParent());
             Files.writeString(etc.resolve("waystation.properties"), settings);
         } catch (IOException e) {
-            throw new ClusterException("Cannot make the folders of " + node.name() + ": " + e, e);
+            throw new ClusterException(
+                    "Cannot create the directories of " + node.name() + ": " + e, e);
         }
     }
 
@@ -192,7 +193,8 @@ public final class LocalCluster implements AutoCloseable {
                     "Adding a node is not supported in a local cluster with two sites");
         }
         if (plan().strategy().equals(ClusterPlan.SINGLE)) {
-            throw new ClusterException("Nodes of strategy single are alone: nobody can join them");
+            throw new ClusterException(
+                    "Nodes with the single strategy are standalone and cannot be joined");
         }
         String name = ClusterPlan.node(file.nodes().size());
         try (ClusterLock lock = new ClusterLock(folder)) {
@@ -300,7 +302,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** SIGTERM for a node; SIGKILL when it has not ended after 40 s. */
+    /** SIGTERM for a node; SIGKILL when it has not exited after 40 s. */
     public void stop(String name) {
         try (ClusterLock lock = new ClusterLock(folder)) {
             terminate(List.of(file.node(name)));
@@ -371,7 +373,7 @@ public final class LocalCluster implements AutoCloseable {
                         JsonNode unused = api.post("/balance", Map.of());
                         return "one node was master of more groups than others";
                     } catch (ApiException e) {
-                        return "masters are not spread: " + e.getMessage();
+                        return "masters are not balanced: " + e.getMessage();
                     }
                 });
     }
@@ -390,7 +392,7 @@ public final class LocalCluster implements AutoCloseable {
         ClusterNode node = file.node(name);
         NodeProcess process = node.process();
         if (process == null || !node.isRunning()) {
-            throw new ClusterException("Node " + name + " does not run");
+            throw new ClusterException("Node " + name + " is not running");
         }
         return process;
     }

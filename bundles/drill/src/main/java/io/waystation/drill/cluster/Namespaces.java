@@ -64,7 +64,7 @@ final class Namespaces implements Cables {
             }
         } catch (IOException e) {
             close();
-            throw new ClusterException("No network namespaces can be made: " + e.getMessage(), e);
+            throw new ClusterException("Cannot create network namespaces: " + e.getMessage(), e);
         }
     }
 
@@ -72,8 +72,8 @@ final class Namespaces implements Cables {
         try {
             if (!NetworkInterface.networkInterfaces().allMatch(Namespaces::isLoopback)) {
                 throw new ClusterException(
-                        "A network of its own is needed, for it is changed:"
-                                + " unshare --map-root-user --net waystation drill ...");
+                        "The drill changes the network and requires its own namespace: unshare"
+                                + " --map-root-user --net waystation drill ...");
             }
         } catch (SocketException noneAtAll) {
             // A new namespace: its only interface is down.

@@ -16,10 +16,10 @@ class AvailabilityTest {
     @Test
     void aGroupNeedsAMasterWithEnoughInSync() {
         assertEquals(
-                "no master that takes messages: g1",
+                "no writable master: g1",
                 availability.missing(status(replica("n1", "slave", 3), replica("n2", "down", 0))));
         assertEquals(
-                "no master that takes messages: g1",
+                "no writable master: g1",
                 availability.missing(status(replica("n1", "master", 3, "n1"))));
         assertEquals("", availability.missing(status(replica("n1", "master", 3, "n1", "n2"))));
     }
@@ -27,7 +27,7 @@ class AvailabilityTest {
     @Test
     void whoHasNotHeardOfItsEndIsNoMaster() {
         assertEquals(
-                "no master that takes messages: g1",
+                "no writable master: g1",
                 availability.missing(
                         status(
                                 replica("n1", "master", 3, "n1", "n2", "n3"),

@@ -38,29 +38,25 @@ public abstract class ClusterCommand implements Callable<Integer> {
     @Option(
             names = "--nameserver",
             paramLabel = "HOST:PORT",
-            description = {
-                "Name server of the cluster; several joined by ';'.",
-                "Not given: what the settings of --home say."
-            })
+            description = "Name servers, separated by ';'. Default: those of the node in --home.")
     private @Nullable String nameServer;
 
     @Option(
             names = "--keys",
             paramLabel = "FILE",
-            description = {
-                "File with the keys of a client user, as 'client-user create' prints them.",
-                "Not given, nor --nameserver: those of the node on --home."
-            })
+            description =
+                    "File with a client user's keys, as printed by 'client-user create'. Default"
+                            + " without --nameserver: the keys of the node in --home.")
     private @Nullable Path keys;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "5",
-            description = "How long to wait for an answer (${DEFAULT-VALUE}).")
+            description = "Request timeout (${DEFAULT-VALUE}).")
     private int timeoutSeconds;
 
-    @Option(names = "--json", description = "JSON instead of a table.")
+    @Option(names = "--json", description = "Prints JSON instead of a table.")
     private boolean json;
 
     @Spec private @Nullable CommandSpec spec;

@@ -16,7 +16,8 @@ public abstract class CommandGroup implements Runnable {
         if (spec != null) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "Say what to do: " + String.join(", ", spec.subcommands().keySet()));
+                    "Missing subcommand, one of: "
+                            + String.join(", ", spec.subcommands().keySet()));
         }
     }
 }

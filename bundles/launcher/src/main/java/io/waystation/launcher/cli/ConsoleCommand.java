@@ -35,26 +35,25 @@ public abstract class ConsoleCommand implements Callable<Integer> {
     @Option(
             names = "--console",
             paramLabel = "URL",
-            description = {
-                "Address of a node's console, with --user or an API token in $" + TOKEN + ".",
-                "Not given: the node that runs on --home, as its own user: an operator."
-            })
+            description =
+                    "URL of a node's console; requires --user or an API token in $WAYSTATION_TOKEN."
+                            + " Default: the node in --home, with the operator role.")
     private @Nullable String console;
 
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description = "A user of the console; the password is $" + PASSWORD + ".")
+            description = "Console user; the password is read from $WAYSTATION_PASSWORD.")
     private @Nullable String user;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "60",
-            description = "How long to wait for an answer (${DEFAULT-VALUE}).")
+            description = "Request timeout (${DEFAULT-VALUE}).")
     private int timeoutSeconds;
 
-    @Option(names = "--json", description = "The API's JSON instead of a table.")
+    @Option(names = "--json", description = "Prints the API's JSON response instead of a table.")
     private boolean json;
 
     @Spec private @Nullable CommandSpec spec;
@@ -85,7 +84,8 @@ public abstract class ConsoleCommand implements Callable<Integer> {
             return ApiClient.withToken(console, token, limit);
         }
         if (console == null || user == null) {
-            throw new ParameterException(spec().commandLine(), "--console and --user go together");
+            throw new ParameterException(
+                    spec().commandLine(), "--console and --user must be specified together");
         }
         return ApiClient.of(console, user, password(), limit);
     }
@@ -93,7 +93,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
     private String password() {
         String given = System.getenv(PASSWORD);
         if (given == null) {
-            throw new StartException("There is no password: set $" + PASSWORD);
+            throw new StartException("Missing password: set $" + PASSWORD);
         }
         return given;
     }

@@ -15,10 +15,10 @@ import picocli.CommandLine.Spec;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-@Command(name = "help", description = "Explains all of this, or one command.")
+@Command(name = "help", description = "Lists the commands, or shows the help for one.")
 public final class HelpCommand implements Callable<Integer> {
 
-    @Parameters(arity = "0..*", paramLabel = "COMMAND", description = "The command to explain.")
+    @Parameters(arity = "0..*", paramLabel = "COMMAND", description = "Name of the command.")
     private List<String> path = List.of();
 
     @Spec private @Nullable CommandSpec spec;

@@ -47,7 +47,7 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         List<String> fixed =
                 changes.keySet().stream()
                         .filter(overrides::containsKey)
-                        .map(key -> key + " is given by the command line, which goes before")
+                        .map(key -> key + " is overridden on the command line")
                         .toList();
         if (!fixed.isEmpty()) {
             throw new IllegalArgumentException(String.join("\n", fixed));
@@ -174,7 +174,7 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
             DurableFiles.move(before, home.settings());
             return true;
         } catch (IOException e) {
-            throw new StartException("The settings cannot be as before: " + e, e);
+            throw new StartException("Failed to restore the previous settings: " + e, e);
         }
     }
 

@@ -66,7 +66,7 @@ public final class SettingsFile {
             } else if (entry.matches()) {
                 entries.add(new Entry(entry.group(1), entry.group(2), source));
             } else {
-                problems.add(source + ": not a setting, write key = value");
+                problems.add(source + ": invalid line, expected key = value");
             }
         }
         return new Content(entries, problems);

@@ -27,7 +27,7 @@ public final class Logging {
         Path file = home.etc().resolve("logback.xml");
         if (!Files.exists(file)) {
             throw new ConfigurationException(
-                    List.of(file + " is missing; the installed etc/ has one to copy"));
+                    List.of(file + " is missing; copy it from the installation's etc directory"));
         }
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();

@@ -54,7 +54,7 @@ public final class NodeLock implements AutoCloseable {
         } catch (OverlappingFileLockException e) {
             return true;
         } catch (IOException e) {
-            throw new StartException("Cannot look at " + file(home) + ": " + e, e);
+            throw new StartException("Cannot read " + file(home) + ": " + e, e);
         }
     }
 

@@ -43,7 +43,7 @@ final class CompilerThreads {
                 int unused = (int) setPriority.invokeExact(PRIO_PROCESS, id, NICE);
             }
         } catch (Throwable e) {
-            LOG.debug("The JVM's compilers do not yield to other threads", e);
+            LOG.debug("Failed to lower the priority of the compiler threads", e);
         }
     }
 

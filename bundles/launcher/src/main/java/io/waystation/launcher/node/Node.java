@@ -136,7 +136,7 @@ public final class Node {
         try {
             tell(state);
             LOG.info(
-                    "Waystation {} starts: node {}, home {}",
+                    "Starting Waystation {}: node {}, home {}",
                     build.version(),
                     state.node(),
                     home.root());
@@ -151,7 +151,7 @@ public final class Node {
             LOG.info("Failed to start", e);
             exitCode = ExitCode.FAILED;
             if (SettingsEditor.takeBack(home, String.valueOf(e.getMessage()))) {
-                LOG.warn("Starts again with the settings that it had before");
+                LOG.warn("Restarting with the previous settings");
                 restart();
                 waitIfStopping();
             }
@@ -240,7 +240,7 @@ public final class Node {
         // The lock stays as the process does, so that nobody takes the node for stopped.
         tell(state.with(NodeState.Phase.STARTING, Map.of()));
         IOException failure = ProcessImage.replaceBy(command, NodeLock.file(home));
-        System.err.println("waystation: stopped, and not started again: " + failure.getMessage());
+        System.err.println("waystation: failed to restart: " + failure.getMessage());
         Runtime.getRuntime().halt(ExitCode.FAILED);
     }
 
@@ -281,7 +281,7 @@ public final class Node {
             Container made = container;
             if (made != null && !made.stop(STOP_LIMIT)) {
                 LOG.error(
-                        "Not stopped after {} s, ending anyway: {}",
+                        "Shutdown timed out after {} s, exiting: {}",
                         STOP_LIMIT.toSeconds(),
                         made.hanging());
                 exitCode = ExitCode.FAILED;
@@ -290,7 +290,7 @@ public final class Node {
             NativeLibraries.cleanUp();
             LOG.info("Stopped");
         } catch (IOException | StartException e) {
-            LOG.error("The stop went wrong", e);
+            LOG.error("Shutdown failed", e);
             exitCode = ExitCode.FAILED;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

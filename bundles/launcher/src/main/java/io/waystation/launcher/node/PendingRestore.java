@@ -42,7 +42,7 @@ final class PendingRestore {
                 }
             }
         } catch (StartException e) {
-            LOG.error("Not restored, all is as it was: {}", e.getMessage());
+            LOG.error("Restore failed; the data is unchanged: {}", e.getMessage());
             String why = String.valueOf(e.getMessage());
             outcome.add("failure = " + String.join(" ", why.lines().toList()));
         }
@@ -54,7 +54,7 @@ final class PendingRestore {
         List<Backup> backups = StoredBackups.read(folder);
         backups.forEach(restore::check);
         for (Backup backup : backups) {
-            LOG.info("Restores {} from {}", restore.target(backup), backup.folder());
+            LOG.info("Restoring {} from {}", restore.target(backup), backup.folder());
             restore.carryOut(backup, true);
         }
     }

@@ -53,7 +53,12 @@ final class Ports {
             socket.bind(new InetSocketAddress(InetAddress.getByName(bind), settings.port(key)));
         } catch (UnknownHostException e) {
             throw new StartException(
-                    settings.source(addressKey) + ": " + addressKey + "=" + bind + " is not known",
+                    settings.source(addressKey)
+                            + ": "
+                            + addressKey
+                            + "="
+                            + bind
+                            + " cannot be resolved",
                     e);
         } catch (IOException e) {
             throw new StartException(
@@ -64,7 +69,7 @@ final class Ports {
                             + bind
                             + " ("
                             + e.getMessage()
-                            + "): stop what uses it, or choose another with "
+                            + "): stop the process that uses it, or choose another port with "
                             + key
                             + " in etc/waystation.properties or -D "
                             + key

@@ -30,7 +30,7 @@ final class BundleFiles {
                 if (!name.matches()) {
                     throw new StartException(
                             folder
-                                    + ": a folder of bundles is named <start level>-<word>, for"
+                                    + ": a bundle directory must be named <start level>-<word>, for"
                                     + " example 30-waystation");
                 }
                 int level = Integer.parseInt(name.group(1));

@@ -38,7 +38,7 @@ public final class Components {
                         failures.add(
                                 "Component "
                                         + description.name
-                                        + " does not start: "
+                                        + " failed to start: "
                                         + reason(configuration.failure));
                     }
                 });

@@ -84,7 +84,7 @@ public final class Container {
                     container.installed, List.of(installation.plugins(), home.plugins()));
             container.framework.start();
         } catch (BundleException e) {
-            throw new StartException("The OSGi framework does not start: " + e.getMessage(), e);
+            throw new StartException("The OSGi framework failed to start: " + e.getMessage(), e);
         }
         container.errors.throwIfAny();
         return container;
@@ -174,7 +174,7 @@ public final class Container {
         errors.throwIfAny();
         if (!inTime) {
             throw new StartException(
-                    "Not started after "
+                    "Startup timed out after "
                             + limit.toSeconds()
                             + " s: "
                             + BundleStates.describe(framework, Bundle.STARTING));
@@ -207,7 +207,7 @@ public final class Container {
             FrameworkEvent event = framework.waitForStop(limit.toMillis());
             return event.getType() != FrameworkEvent.WAIT_TIMEDOUT;
         } catch (BundleException e) {
-            throw new StartException("The OSGi framework does not stop: " + e.getMessage(), e);
+            throw new StartException("The OSGi framework failed to stop: " + e.getMessage(), e);
         }
     }
 

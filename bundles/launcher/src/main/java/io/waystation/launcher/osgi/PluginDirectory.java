@@ -45,8 +45,7 @@ final class PluginDirectory implements InvocationHandler {
                             new PluginDirectory(replacements));
             context.registerService(INSTALLER, proxy, FrameworkUtil.asDictionary(Map.of()));
         } catch (ClassNotFoundException e) {
-            throw new StartException(
-                    "The installed plugin watcher is not one that we know: " + e.getMessage(), e);
+            throw new StartException("Unsupported plugin watcher: " + e.getMessage(), e);
         }
     }
 
@@ -83,7 +82,7 @@ final class PluginDirectory implements InvocationHandler {
     private void take(File file) {
         BundleName name = BundleName.of(file.toPath());
         if (name.obstacle() != null) {
-            LOG.error("{} is not a plugin and is left alone: {}", file, name.obstacle());
+            LOG.error("{} is not a plugin and is ignored: {}", file, name.obstacle());
         } else {
             replacements.take(name.symbolicName(), file.toPath());
         }

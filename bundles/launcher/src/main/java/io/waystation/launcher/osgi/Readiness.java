@@ -104,7 +104,7 @@ public final class Readiness {
         LOG.warn(
                 "Not ready yet: {}{}",
                 roles,
-                waiting.isEmpty() ? "" : "; components that wait: " + String.join("; ", waiting));
+                waiting.isEmpty() ? "" : "; waiting components: " + String.join("; ", waiting));
         if (expected.contains(Role.BROKER)
                 && !ready.contains(Role.BROKER)
                 && !StrategyName.SHIPPED.contains(strategy)) {

@@ -88,8 +88,8 @@ final class Replacements {
         Bundle bundle = own.get(symbolicName);
         if (bundle == null || !REPLACEABLE.contains(symbolicName)) {
             LOG.error(
-                    "{} is left alone: {} is a part of the node that changes with the whole node."
-                            + " Put the jar in its place in bundles/, and restart the node",
+                    "{} is ignored: {} cannot be replaced while the node runs. Replace its jar in"
+                            + " bundles/ and restart the node",
                     jar,
                     symbolicName);
             return;
@@ -122,7 +122,7 @@ final class Replacements {
         if (update(bundle, content)) {
             LOG.info("{} {} is used, from {}", bundle.getSymbolicName(), bundle.getVersion(), jar);
         } else {
-            LOG.error("{} does not start; the installation's own is used again", jar);
+            LOG.error("{} failed to start; reverted to the installed bundle", jar);
             restore(bundle);
         }
     }

@@ -43,7 +43,7 @@ final class StartErrors implements FrameworkListener {
     private static String describe(FrameworkEvent event) {
         return "Bundle "
                 + event.getBundle().getSymbolicName()
-                + " does not start: "
+                + " failed to start: "
                 + Causes.describe(event.getThrowable());
     }
 }

@@ -52,7 +52,7 @@ class SettingsTest {
     void tellsAllMistakesAtOnceEachWithItsLine() throws IOException {
         assertEquals(
                 List.of(
-                        file + ":1: not a setting, write key = value",
+                        file + ":1: invalid line, expected key = value",
                         file + ":4: node.id is already set in " + file + ":3",
                         file
                                 + ":2: broker.port must be a port, 0 to 65535 (0 = choose a free"
@@ -156,8 +156,8 @@ class SettingsTest {
         assertEquals(
                 List.of(
                         file
-                                + ":2: nameserver.port and broker.port are both 7000; give each a"
-                                + " port of its own"),
+                                + ":2: nameserver.port and broker.port are both 7000; the ports"
+                                + " must differ"),
                 problems("nameserver.port=7000\nbroker.port=7000\n", Map.of()));
         // 10913 is the default of transport.port, which a node alone does not open.
         load("nameserver.port=10913\nbroker.port=0\nconsole.port=0\n", Map.of());

@@ -56,8 +56,7 @@ public final class NodeAccess implements ClientAccess {
         /** Absolute path of the node's data. */
         String data_folder();
 
-        /** Empty = this node is alone. */
-        String[] cluster_nodes() default {};
+        String[] cluster_nodes();
     }
 
     @Activate

@@ -55,7 +55,7 @@ public final class ClusterSettings {
         wanted.forEach(
                 (setting, text) -> {
                     if (!text.equals(seen.get(setting))) {
-                        changes.put(setting, text);
+                        changes.put(setting, setting.declaration().normalize(text));
                     }
                 });
         context.change(

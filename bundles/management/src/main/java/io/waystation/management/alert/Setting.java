@@ -5,36 +5,62 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.notification.RelayTrust;
 import io.waystation.management.notification.WebHookFormat;
+import io.waystation.spi.settings.Scope;
+import io.waystation.spi.settings.ValueType;
+import io.waystation.spi.settings.ValueType.Whole;
 
-/** What is set once for the consoles of all nodes. Their texts are checked when they are set. */
+import java.util.function.Consumer;
+
+/**
+ * The settings that all consoles share. A constant's name is its stored key and its name in the
+ * API.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // declarations and validators are immutable
 public enum Setting {
-    /** How full a disk may be, in percent. */
-    DISK_PERCENT("90", 1, 100),
-    /** How far a replica may be behind its master, in MiB. */
-    LAG_MIB("64", 1, 1_000_000),
-    /** How much a consumer group may have left to consume. */
-    BACKLOG_MESSAGES("100000", 1, 1_000_000_000_000L),
-    /** How old the last backup of a broker group may be, in hours; 0: it does not matter. */
-    BACKUP_HOURS("0", 0, 100_000),
-    /** As {@code MasterRebalancer} waits, in seconds; 0: masters stay where they are. */
-    SPREAD_SECONDS("300", 0, 1_000_000),
-    /** Address that is told of alarms by HTTP; empty: none. */
-    WEB_HOOK(Kind.ADDRESS),
-    /** Name of a {@link WebHookFormat}; empty: chosen by the webhook's host. */
-    WEB_HOOK_FORMAT(Kind.TEXT),
-    /** Signing secret of a DingTalk or Feishu robot. */
-    WEB_HOOK_SECRET(Kind.SECRET),
-    /** {@code smtp://host:port}, or smtps; empty: no mail is sent. */
-    MAIL_SERVER(Kind.ADDRESS),
-    /** The mail server's own certificate; see {@link RelayTrust#of}. */
-    MAIL_TRUST(Kind.TEXT),
-    /** Empty: the mail server asks nobody who they are. */
-    MAIL_USER(Kind.TEXT),
-    MAIL_PASSWORD(Kind.SECRET),
-    /** Empty: the first of the recipients. */
-    MAIL_FROM(Kind.TEXT),
-    /** Between commas. */
-    MAIL_TO(Kind.TEXT);
+    DISK_PERCENT(new Whole(1, 100), 90, "Disk usage at which an alarm is raised."),
+    LAG_MIB(
+            new Whole(1, 1_000_000),
+            64,
+            "Replication lag of a replica at which an alarm is raised."),
+    BACKLOG_MESSAGES(
+            new Whole(1, 1_000_000_000_000L),
+            100_000,
+            "Lag of a consumer group at which an alarm is raised."),
+    BACKUP_HOURS(
+            new Whole(0, 100_000),
+            0,
+            "Age of a broker group's last backup at which an alarm is raised. 0 disables the"
+                    + " alarm."),
+    SPREAD_SECONDS(
+            new Whole(0, 1_000_000),
+            300,
+            "How long the cluster must be stable before masters are rebalanced. 0 disables"
+                    + " rebalancing."),
+    WEB_HOOK(
+            Kind.ADDRESS,
+            text -> ServerAddress.of(text, WebHook.SCHEMES),
+            "URL to which alarms are posted. If empty, none are."),
+    WEB_HOOK_FORMAT(
+            Kind.TEXT,
+            WebHookFormat::named,
+            "Message format of the webhook. If empty, it is chosen by the webhook's host."),
+    WEB_HOOK_SECRET(Kind.SECRET, "Signing secret of a DingTalk or Feishu robot."),
+    MAIL_SERVER(
+            Kind.ADDRESS,
+            text -> ServerAddress.of(text, MailServer.SCHEMES),
+            "Mail server for alarms: smtp://host:port or smtps://host:port. If empty, no mail is"
+                    + " sent."),
+    MAIL_TRUST(
+            Kind.TEXT,
+            RelayTrust::of,
+            "Identifies the mail server's certificate if no public authority issued it."),
+    MAIL_USER(Kind.TEXT, "User name for the mail server. If empty, no authentication is used."),
+    MAIL_PASSWORD(Kind.SECRET, "Password for the mail server."),
+    MAIL_FROM(
+            Kind.TEXT,
+            MailServer::people,
+            "Sender of alarm mail. If empty, the first recipient is used."),
+    MAIL_TO(Kind.TEXT, MailServer::people, "Recipients of alarm mail, separated by commas.");
 
     /** What is shown of a secret that is set. */
     public static final String HIDDEN = "********";
@@ -54,31 +80,46 @@ public enum Setting {
     }
 
     private final Kind kind;
-    private final String initial;
-    private final long least;
-    private final long most;
+    private final io.waystation.spi.settings.Setting declaration;
+    private final Consumer<String> validator;
 
-    Setting(String initial, long least, long most) {
-        kind = Kind.NUMBER;
-        this.initial = initial;
-        this.least = least;
-        this.most = most;
+    Setting(Whole type, long defaultValue, String description) {
+        this(Kind.NUMBER, type, Long.toString(defaultValue), _ -> {}, description);
     }
 
-    Setting(Kind kind) {
+    Setting(Kind kind, String description) {
+        this(kind, _ -> {}, description);
+    }
+
+    Setting(Kind kind, Consumer<String> validator, String description) {
+        this(kind, new ValueType.Text(), "", validator, description);
+    }
+
+    Setting(
+            Kind kind,
+            ValueType type,
+            String defaultText,
+            Consumer<String> validator,
+            String description) {
         this.kind = kind;
-        initial = "";
-        least = 0;
-        most = 0;
+        this.validator = validator;
+        declaration =
+                new io.waystation.spi.settings.Setting(
+                        Scope.CONSOLE, name(), type, defaultText, description);
+    }
+
+    /** Returns the type, default and description. */
+    public io.waystation.spi.settings.Setting declaration() {
+        return declaration;
     }
 
     public Kind kind() {
         return kind;
     }
 
-    /** What it is while nobody has set it. */
+    /** Returns the default value. */
     public String initial() {
-        return initial;
+        return declaration.defaultText();
     }
 
     public String key() {
@@ -86,7 +127,7 @@ public enum Setting {
     }
 
     String in(KeyValues shared) {
-        return shared.values().getOrDefault(key(), initial);
+        return shared.values().getOrDefault(key(), initial());
     }
 
     public long numberIn(KeyValues shared) {
@@ -105,35 +146,17 @@ public enum Setting {
 
     /**
      * @param text empty: it is no longer set
-     * @throws ManagementException INVALID when it cannot be that
+     * @throws ManagementException INVALID if the value is invalid
      */
     void check(String text) {
         if (text.isEmpty()) {
             return;
         }
-        switch (this) {
-            case DISK_PERCENT, LAG_MIB, BACKLOG_MESSAGES, BACKUP_HOURS, SPREAD_SECONDS ->
-                    checkNumber(text);
-            case WEB_HOOK -> ServerAddress.of(text, WebHook.SCHEMES);
-            case MAIL_SERVER -> ServerAddress.of(text, MailServer.SCHEMES);
-            case MAIL_FROM, MAIL_TO -> MailServer.people(text);
-            case WEB_HOOK_FORMAT -> WebHookFormat.named(text);
-            case MAIL_TRUST -> RelayTrust.of(text);
-            case MAIL_USER, MAIL_PASSWORD, WEB_HOOK_SECRET -> {}
-        }
-    }
-
-    private void checkNumber(String text) {
         try {
-            long number = Long.parseLong(text);
-            if (number >= least && number <= most) {
-                return;
-            }
-        } catch (NumberFormatException e) {
-            // Told below, with the range.
+            declaration.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new ManagementException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         }
-        throw new ManagementException(
-                Reason.INVALID,
-                "%s is a number from %d to %d, not %s".formatted(name(), least, most, text));
+        validator.accept(text);
     }
 }

@@ -2,7 +2,6 @@ package io.waystation.management.config;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ConfigurationCatalogue;
-import io.waystation.controller.ConfigurationCatalogue.Option;
 import io.waystation.controller.ConfigurationDocument.Outcome;
 import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
@@ -19,6 +18,7 @@ import io.waystation.management.connect.GroupReader;
 import io.waystation.management.state.Controller;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.settings.Setting;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,7 +58,7 @@ public final class ClusterConfiguration {
                     ControllerView view = view();
                     List<ConfigurationState.Entry> entries = new ArrayList<>();
                     for (GroupRecord group : view.state().groups().values()) {
-                        for (Option option : ConfigurationCatalogue.GROUP_OPTIONS) {
+                        for (Setting option : ConfigurationCatalogue.GROUP_OPTIONS) {
                             entries.add(entry(view, group, option));
                         }
                     }
@@ -67,28 +67,28 @@ public final class ClusterConfiguration {
     }
 
     private static ConfigurationState.Entry entry(
-            ControllerView view, GroupRecord group, Option option) {
+            ControllerView view, GroupRecord group, Setting option) {
         Map<String, String> actual = new LinkedHashMap<>();
         group.members()
                 .forEach(node -> actual.put(node.value(), actual(view, group, node, option)));
-        String key = Configuration.key(group.group(), option.name());
+        String key = Configuration.key(group.group(), option.key());
         return new ConfigurationState.Entry(
                 key,
                 view.state().configuration().values().getOrDefault(key, ""),
                 actual,
-                option.values().toString(),
+                option.type().range(),
                 option.description());
     }
 
     private static String actual(
-            ControllerView view, GroupRecord group, NodeId node, Option option) {
+            ControllerView view, GroupRecord group, NodeId node, Setting option) {
         return view.replicas().stream()
                 .filter(
                         replica ->
                                 replica.group().equals(group.group())
                                         && replica.node().equals(node))
                 .map(ReplicaView::options)
-                .map(options -> options.getOrDefault(option.name(), ""))
+                .map(options -> options.getOrDefault(option.key(), ""))
                 .findFirst()
                 .orElse("");
     }
@@ -135,7 +135,12 @@ public final class ClusterConfiguration {
                     changes.forEach(
                             (key, value) ->
                                     wanted.compute(
-                                            key, (same, old) -> value.isEmpty() ? null : value));
+                                            key,
+                                            (same, old) ->
+                                                    value.isEmpty()
+                                                            ? null
+                                                            : ConfigurationCatalogue.normalize(
+                                                                    key, value)));
                     return plan(view, wanted);
                 });
     }
@@ -209,7 +214,10 @@ public final class ClusterConfiguration {
         Map<String, Optional<String>> wanted = new TreeMap<>();
         changes.forEach(
                 (key, value) ->
-                        wanted.put(key, Optional.of(value).filter(text -> !text.isEmpty())));
+                        wanted.put(
+                                key,
+                                Optional.of(ConfigurationCatalogue.normalize(key, value))
+                                        .filter(text -> !text.isEmpty())));
         return context.apply(
                 CHANGE_CONFIGURATION,
                 new Change(TARGET, "revision " + seenRevision, new TreeMap<>(changes).toString()),

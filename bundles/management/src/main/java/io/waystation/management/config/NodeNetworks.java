@@ -53,11 +53,9 @@ public final class NodeNetworks implements ClientNetworks {
         /** Absolute path of the node's data. */
         String data_folder();
 
-        /** Empty = this node is alone. */
-        String[] cluster_nodes() default {};
+        String[] cluster_nodes();
 
-        /** {@code zone@address/bits}: where clients are that do not say it themselves. */
-        String[] zone_networks() default {};
+        String[] zone_networks();
     }
 
     @Activate

@@ -77,22 +77,20 @@ public final class Management {
 
     /** Of the node; DS turns {@code _} into {@code .}. */
     public @interface Settings {
-        String node_id() default "node-1";
+        String node_id();
 
-        String node_zone() default "default";
+        String node_zone();
 
-        String[] node_roles() default {};
+        String[] node_roles();
 
-        String cluster_name() default "DefaultCluster";
+        String cluster_name();
 
         /** Absolute path of the node's data. */
         String data_folder();
 
-        /** Of the cluster, {@code id@host:port}; empty = this node is alone. */
-        String[] cluster_nodes() default {};
+        String[] cluster_nodes();
 
-        /** Of the cluster; empty = the one of this node. */
-        String[] nameserver_list() default {};
+        String[] nameserver_list();
     }
 
     private final Settings settings;

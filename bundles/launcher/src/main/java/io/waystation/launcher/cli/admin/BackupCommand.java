@@ -28,10 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 
 @Command(
         name = "backup",
-        description = {
-            "Backups of broker groups: make them while the node runs, check and restore them",
-            "without it. So far for groups with strategy single."
-        },
+        description = "Creates, verifies and restores backups of broker groups.",
         subcommands = {
             BackupCommand.Create.class,
             BackupCommand.List.class,
@@ -56,8 +53,9 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "create",
             description = {
-                "Makes a backup while the node runs and messages come and go: everything that was",
-                "acknowledged before is in it. It goes on when this command is ended."
+                "Creates a backup while the node serves clients.",
+                "It contains every message acknowledged before it started, and continues if this"
+                        + " command is interrupted."
             })
     static final class Create extends ConsoleCommand {
         private static final long POLL_INTERVAL_NS = 200_000_000;
@@ -67,17 +65,15 @@ public final class BackupCommand extends CommandGroup {
                 names = "--group",
                 paramLabel = "GROUP",
                 defaultValue = "all",
-                description = "One group, or all of the node (${DEFAULT-VALUE}).")
+                description = "A broker group, or all groups of the node (${DEFAULT-VALUE}).")
         private String group = "";
 
         @Option(
                 names = "--to",
                 paramLabel = "DIR",
                 required = true,
-                description = {
-                    "An empty folder on the node, or one that is not there yet;",
-                    "each group gets a folder in it."
-                })
+                description =
+                        "An empty or new directory on the node; each group gets a subdirectory.")
         private Path to = Path.of("");
 
         private final Map<Long, Long> percentTold = new HashMap<>();
@@ -110,7 +106,8 @@ public final class BackupCommand extends CommandGroup {
                 }
             }
             if (ours.size() != begun.size()) {
-                throw new StartException("The node has forgotten the backup: was it restarted?");
+                throw new StartException(
+                        "The node no longer lists the backup; it may have restarted");
             }
             return ours;
         }
@@ -137,7 +134,7 @@ public final class BackupCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "list", description = "The backups that were begun since the node was started.")
+    @Command(name = "list", description = "Lists the backups started since the node's last start.")
     static final class List extends ConsoleCommand {
         @Override
         public void run(ApiClient client) {
@@ -148,15 +145,17 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "verify",
             description = {
-                "Checks a backup: each file by its checksum, then each message. Needs no node.",
-                "Exit code 1: it is damaged, or not whole."
+                "Verifies the checksums and messages of a backup, without a node.",
+                "Exits with 1 if the backup is damaged or incomplete."
             })
     static final class Verify implements Callable<Integer> {
 
-        @Parameters(paramLabel = "DIR", description = "What create was given, or a folder in it.")
+        @Parameters(
+                paramLabel = "DIR",
+                description = "The backup directory, or one group's subdirectory.")
         private Path folder = Path.of("");
 
-        @Option(names = "--json", description = "JSON instead of a table.")
+        @Option(names = "--json", description = "Prints JSON instead of a table.")
         private boolean json;
 
         @Override

@@ -17,9 +17,7 @@ import java.util.TreeSet;
 
 @Command(
         name = "broker-group",
-        description =
-                "Broker groups: who is master, who is in sync; hand mastership over; add and"
-                        + " remove replicas.",
+        description = "Manages broker groups, their masters and their replicas.",
         subcommands = {
             BrokerGroupCommand.List.class,
             BrokerGroupCommand.Show.class,
@@ -38,7 +36,7 @@ public final class BrokerGroupCommand extends CommandGroup {
 
     private static final String[] PLANNED = {"group", "node", "members", "obstacle"};
 
-    @Command(name = "list", description = "The broker groups of the cluster.")
+    @Command(name = "list", description = "Lists the broker groups.")
     static final class List extends ConsoleCommand {
         @Override
         public void run(ApiClient client) {
@@ -65,10 +63,10 @@ public final class BrokerGroupCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "show", description = "The replicas of a broker group.")
+    @Command(name = "show", description = "Shows the replicas of a broker group.")
     static final class Show extends ConsoleCommand {
 
-        @Parameters(paramLabel = "GROUP")
+        @Parameters(paramLabel = "GROUP", description = "Name of the broker group.")
         private String group = "";
 
         @Override
@@ -90,13 +88,13 @@ public final class BrokerGroupCommand extends CommandGroup {
     @Command(
             name = "history",
             description = {
-                "The last changes of a broker group's master, the newest first: why there was",
-                "another one, how many voters agreed, for how long the group took no messages, and",
-                "how many messages replicas had alone and had to cut off."
+                "Shows a broker group's recent elections, newest first.",
+                "Each has its cause, the votes, the duration of the outage and the number of"
+                        + " truncated messages."
             })
     static final class History extends ConsoleCommand {
 
-        @Parameters(paramLabel = "GROUP")
+        @Parameters(paramLabel = "GROUP", description = "Name of the broker group.")
         private String group = "";
 
         @Override
@@ -121,13 +119,13 @@ public final class BrokerGroupCommand extends CommandGroup {
     @Command(
             name = "hand-over",
             description = {
-                "Makes another node, which is in sync, master of a group.",
-                "Nothing that was acknowledged is lost; a send that meets the change is refused",
-                "with a retryable code, and its retry reaches the new master."
+                "Transfers a group's master role to an in-sync replica.",
+                "No acknowledged message is lost. Sends during the transfer fail with a retryable"
+                        + " error."
             })
     static final class HandOver extends ReplicaCommand {
 
-        @Parameters(paramLabel = "NODE", index = "1")
+        @Parameters(paramLabel = "NODE", index = "1", description = "Name of the node.")
         private String node = "";
 
         @Override
@@ -139,19 +137,19 @@ public final class BrokerGroupCommand extends CommandGroup {
     @Command(
             name = "elect-unclean",
             description = {
-                "Makes a replica master that may lack messages, when none can be reached that has",
-                "them all. They are lost, or in quarantine when a missing replica is back. Refused",
-                "while an election without loss is possible."
+                "Elects an out-of-sync replica when no in-sync replica is reachable.",
+                "Messages that it lacks are lost, or quarantined when a replica that has them"
+                        + " returns. Rejected while an election without loss is possible."
             })
     static final class ElectUnclean extends ConsoleCommand {
 
-        @Parameters(paramLabel = "GROUP")
+        @Parameters(paramLabel = "GROUP", description = "Name of the broker group.")
         private String group = "";
 
         @Option(
                 names = "--on",
                 paramLabel = "NODE",
-                description = "Node that shall be master; without it the one that has most.")
+                description = "The new master. Default: the most up-to-date replica.")
         private String node = "";
 
         @ArgGroup(multiplicity = "1")
@@ -161,10 +159,12 @@ public final class BrokerGroupCommand extends CommandGroup {
         static final class Consent {
             @Option(
                     names = "--dry-run",
-                    description = "Only says who is missing, and how much is lost at most.")
+                    description =
+                            "Shows the missing replicas and the maximum loss without changing"
+                                    + " anything.")
             private boolean isDryRun;
 
-            @Option(names = "--yes", description = "That the loss is accepted.")
+            @Option(names = "--yes", description = "Accepts the loss of messages.")
             @SuppressWarnings("UnusedVariable") // asked for, and not asked about
             private boolean yes;
         }
@@ -190,8 +190,9 @@ public final class BrokerGroupCommand extends CommandGroup {
     @Command(
             name = "add-replica",
             description = {
-                "Gives a group a replica on another node of the cluster. It begins empty and gets",
-                "everything from the master while sends go on; 'show' says when it is in sync."
+                "Adds a replica to a broker group.",
+                "It copies the master's data while writes continue; 'broker-group show' reports"
+                        + " when it is in sync."
             })
     static final class AddReplica extends ReplicaCommand {
 
@@ -199,10 +200,9 @@ public final class BrokerGroupCommand extends CommandGroup {
                 paramLabel = "NODE",
                 index = "1",
                 arity = "0..1",
-                description = {
-                    "Without it one in a zone that has no replica of the group yet, and of those",
-                    "the one with the fewest replicas."
-                })
+                description =
+                        "Default: the node with the fewest replicas in a zone that has no replica"
+                                + " of the group.")
         private String node = "";
 
         @Override
@@ -214,13 +214,13 @@ public final class BrokerGroupCommand extends CommandGroup {
     @Command(
             name = "remove-replica",
             description = {
-                "Takes the replica of a group from a node. A master hands over first. The node",
-                "closes its replica some seconds later and keeps the data, as",
-                "data/groups/GROUP.removed-NUMBER: delete that when nobody needs it."
+                "Removes a replica from a broker group.",
+                "A master hands over first. The node keeps the data in"
+                        + " data/groups/GROUP.removed-NUMBER until you delete it."
             })
     static final class RemoveReplica extends ReplicaCommand {
 
-        @Parameters(paramLabel = "NODE", index = "1")
+        @Parameters(paramLabel = "NODE", index = "1", description = "Name of the node.")
         private String node = "";
 
         @Override
@@ -232,10 +232,10 @@ public final class BrokerGroupCommand extends CommandGroup {
     /** Does something with a group and a node, or only says whether it could be. */
     abstract static class ReplicaCommand extends ConsoleCommand {
 
-        @Parameters(paramLabel = "GROUP", index = "0")
+        @Parameters(paramLabel = "GROUP", index = "0", description = "Name of the broker group.")
         private String group = "";
 
-        @Option(names = "--dry-run", description = "Only says what it would do.")
+        @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
         private boolean isDryRun;
 
         /**

@@ -25,8 +25,8 @@ import java.util.Map;
 @Command(
         name = "client-user",
         description = {
-            "Client users: who sends and receives with which keys, what they may do, and whether",
-            "others are refused. Takes an administrator: --console and --user."
+            "Manages the keys and permissions of producers and consumers.",
+            "Requires an administrator: specify --console and --user."
         },
         subcommands = {
             ClientUserCommand.ListAll.class,
@@ -52,16 +52,15 @@ public final class ClientUserCommand extends CommandGroup {
         @Option(
                 names = "--topic",
                 paramLabel = "NAME=PERMISSION",
-                description = {
-                    "What he may do with a topic: PUB, SUB, PUB|SUB or DENY. For NAME also a",
-                    "beginning with a '*', or '*' for all others. What is not named is denied."
-                })
+                description =
+                        "Topic permission: PUB, SUB, PUB|SUB or DENY. NAME can be a prefix followed"
+                            + " by '*', or '*' for all other topics. Unlisted topics are denied.")
         private Map<String, String> topics = new LinkedHashMap<>();
 
         @Option(
                 names = "--group",
                 paramLabel = "NAME=PERMISSION",
-                description = "The same of a consumer group: SUB or DENY.")
+                description = "Consumer group permission: SUB or DENY. NAME is as for --topic.")
         private Map<String, String> groups = new LinkedHashMap<>();
 
         @Option(
@@ -69,7 +68,7 @@ public final class ClientUserCommand extends CommandGroup {
                 paramLabel = "true|false",
                 arity = "0..1",
                 fallbackValue = "true",
-                description = "Whether he may do everything, with mqadmin, too.")
+                description = "Grants all permissions, including administration with mqadmin.")
         private @Nullable Boolean administrator;
 
         private Map<String, Object> body() {
@@ -83,7 +82,7 @@ public final class ClientUserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "list", description = "Client users and what they may do.")
+    @Command(name = "list", description = "Lists the client users and their permissions.")
     static final class ListAll extends ConsoleCommand {
         @Override
         public void run(ApiClient client) {
@@ -94,12 +93,13 @@ public final class ClientUserCommand extends CommandGroup {
     @Command(
             name = "create",
             description = {
-                "Makes a client user, and prints his keys: the secret one is not told again.",
-                "They can be kept as they are as a file for --keys, or as mqadmin's tools.yml."
+                "Creates a client user and prints its keys.",
+                "The secret key is shown only once. The output can be used as a file for --keys or"
+                        + " as mqadmin's tools.yml."
             })
     static final class Create extends ConsoleCommand {
 
-        @Parameters(paramLabel = "ACCESS_KEY")
+        @Parameters(paramLabel = "ACCESS_KEY", description = "Access key of the client user.")
         private String accessKey = "";
 
         @Mixin private Rights rights = new Rights();
@@ -107,7 +107,7 @@ public final class ClientUserCommand extends CommandGroup {
         @Option(
                 names = "--keys",
                 paramLabel = "FILE",
-                description = "Of somebody who has keys already: file with his secret key.")
+                description = "File with an existing secret key to use.")
         private @Nullable Path keys;
 
         @Override
@@ -140,12 +140,12 @@ public final class ClientUserCommand extends CommandGroup {
     @Command(
             name = "change",
             description = {
-                "Changes what a client user may do, as far as it is said; NAME= takes a permission",
-                "away. It holds on every node within three seconds."
+                "Changes the specified permissions of a client user.",
+                "NAME= removes a permission. Changes apply on every node within three seconds."
             })
     static final class Change extends ConsoleCommand {
 
-        @Parameters(paramLabel = "ACCESS_KEY")
+        @Parameters(paramLabel = "ACCESS_KEY", description = "Access key of the client user.")
         private String accessKey = "";
 
         @Mixin private Rights rights = new Rights();
@@ -156,13 +156,15 @@ public final class ClientUserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "remove", description = "Removes a client user. Who uses his keys is refused.")
+    @Command(name = "remove", description = "Removes a client user and invalidates its keys.")
     static final class Remove extends ConsoleCommand {
 
-        @Parameters(paramLabel = "ACCESS_KEY")
+        @Parameters(paramLabel = "ACCESS_KEY", description = "Access key of the client user.")
         private String accessKey = "";
 
-        @Option(names = "--dry-run", description = "Only says which clients use his keys now.")
+        @Option(
+                names = "--dry-run",
+                description = "Lists the clients that use the keys without changing anything.")
         private boolean isDryRun;
 
         @Override
@@ -184,8 +186,9 @@ public final class ClientUserCommand extends CommandGroup {
     @Command(
             name = "access-control",
             description = {
-                "Says whether clients are refused what their user may not do, and lists those that",
-                "are there now with what speaks against them: look at it before you switch it on."
+                "Shows, enables or disables access control for clients.",
+                "Also lists the connected clients and why they would be rejected; check this list"
+                        + " before you enable it."
             })
     static final class AccessControl extends ConsoleCommand {
 
@@ -198,7 +201,7 @@ public final class ClientUserCommand extends CommandGroup {
         @Parameters(
                 paramLabel = "on|off",
                 arity = "0..1",
-                description = "Switches it, for all nodes. Not given: only looks.")
+                description = "The new state for all nodes. If omitted, nothing is changed.")
         private @Nullable Wanted wanted;
 
         @Override

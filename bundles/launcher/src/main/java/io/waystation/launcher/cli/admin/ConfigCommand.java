@@ -22,7 +22,7 @@ import java.util.TreeMap;
 
 @Command(
         name = "config",
-        description = "The cluster's configuration document: look, change, history, roll back.",
+        description = "Shows, changes and rolls back the cluster's configuration document.",
         subcommands = {
             ConfigCommand.Show.class,
             ConfigCommand.Set.class,
@@ -36,8 +36,8 @@ public final class ConfigCommand extends CommandGroup {
     @Command(
             name = "show",
             description = {
-                "Each value that there can be: what is desired, and what each node goes by.",
-                "Without a desired value a node goes by its own settings."
+                "Shows each option's desired value and its effective value on each node.",
+                "Without a desired value, a node uses its own settings."
             })
     static final class Show extends ConsoleCommand {
         @Override
@@ -80,16 +80,13 @@ public final class ConfigCommand extends CommandGroup {
     /** Makes a change, or only says what it would do. */
     abstract static class Change extends ConsoleCommand {
 
-        @Option(names = "--dry-run", description = "Only says what it would do.")
+        @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
         private boolean isDryRun;
 
         @Option(
                 names = "--revision",
                 paramLabel = "SEEN",
-                description = {
-                    "The revision that you looked at: refused when others have changed it since.",
-                    "Not given: the one that there is now."
-                })
+                description = "Rejects the change unless this is still the current revision.")
         private @Nullable Long seen;
 
         final void make(ApiClient client, String path, Map<String, ?> what) {
@@ -120,13 +117,13 @@ public final class ConfigCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "set", description = "Changes values, all of them in one revision.")
+    @Command(name = "set", description = "Changes one or more values in a single revision.")
     static final class Set extends Change {
 
         @Parameters(
                 paramLabel = "KEY=VALUE",
                 arity = "1..*",
-                description = "Such as group.g1.minInSync=2. KEY= takes the value away.")
+                description = "For example group.g1.minInSync=2. KEY= removes the value.")
         private Map<String, String> values = Map.of();
 
         @Override
@@ -135,10 +132,10 @@ public final class ConfigCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "rollback", description = "Makes it what it was, in a new revision.")
+    @Command(name = "rollback", description = "Restores an earlier revision as a new revision.")
     static final class Rollback extends Change {
 
-        @Parameters(paramLabel = "REVISION")
+        @Parameters(paramLabel = "REVISION", description = "Revision to restore.")
         private long revision;
 
         @Override
@@ -147,7 +144,7 @@ public final class ConfigCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "history", description = "The revisions that are kept, newest first.")
+    @Command(name = "history", description = "Lists the retained revisions, newest first.")
     static final class History extends ConsoleCommand {
         @Override
         public void run(ApiClient client) {

@@ -19,7 +19,7 @@ import java.util.Locale;
 
 @Command(
         name = "group",
-        description = "Consumer groups: which there are, how far they are; make, move and delete.",
+        description = "Manages consumer groups and their offsets.",
         subcommands = {
             GroupCommand.List.class,
             GroupCommand.Show.class,
@@ -29,7 +29,9 @@ import java.util.Locale;
         })
 public final class GroupCommand extends CommandGroup {
 
-    @Command(name = "list", description = "The groups, their members that are connected.")
+    @Command(
+            name = "list",
+            description = "Lists the consumer groups and their numbers of connected members.")
     static final class List extends ClusterCommand {
 
         @Override
@@ -47,10 +49,10 @@ public final class GroupCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "show", description = "How far a group is in each queue.")
+    @Command(name = "show", description = "Shows a consumer group's offset and lag in each queue.")
     static final class Show extends ClusterCommand {
 
-        @Parameters(paramLabel = "GROUP")
+        @Parameters(paramLabel = "GROUP", description = "Name of the consumer group.")
         private String group = "";
 
         @Override
@@ -71,10 +73,12 @@ public final class GroupCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "create", description = "Makes a group on every broker group, or changes it.")
+    @Command(
+            name = "create",
+            description = "Creates or updates a consumer group on every broker group.")
     static final class Create extends ClusterCommand {
 
-        @Parameters(paramLabel = "GROUP")
+        @Parameters(paramLabel = "GROUP", description = "Name of the consumer group.")
         private String group = "";
 
         @Option(
@@ -97,15 +101,15 @@ public final class GroupCommand extends CommandGroup {
     @Command(
             name = "reset",
             description = {
-                "Has a group go on elsewhere in a topic.",
-                "Its members have to be stopped first."
+                "Resets a consumer group's offsets in a topic.",
+                "Stop its consumers first."
             })
     static final class Reset extends ClusterCommand {
 
-        @Parameters(index = "0", paramLabel = "GROUP")
+        @Parameters(index = "0", paramLabel = "GROUP", description = "Name of the consumer group.")
         private String group = "";
 
-        @Parameters(index = "1", paramLabel = "TOPIC")
+        @Parameters(index = "1", paramLabel = "TOPIC", description = "Name of the topic.")
         private String topic = "";
 
         @Option(
@@ -146,8 +150,8 @@ public final class GroupCommand extends CommandGroup {
                         yield Timestamps.parse(to, ZoneId.systemDefault()).toEpochMilli();
                     } catch (DateTimeParseException e) {
                         throw new IllegalArgumentException(
-                                "--to is earliest, latest or a time like 2026-01-31T13:00:00Z, not"
-                                        + " '"
+                                "--to must be earliest, latest or a time like 2026-01-31T13:00:00Z,"
+                                        + " not '"
                                         + to
                                         + "'",
                                 e);
@@ -160,7 +164,7 @@ public final class GroupCommand extends CommandGroup {
     @Command(name = "delete", description = "Deletes a group with its offsets.")
     static final class Delete extends ClusterCommand {
 
-        @Parameters(paramLabel = "GROUP")
+        @Parameters(paramLabel = "GROUP", description = "Name of the consumer group.")
         private String group = "";
 
         @Override

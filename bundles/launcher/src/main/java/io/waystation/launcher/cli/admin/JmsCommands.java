@@ -15,7 +15,7 @@ import java.util.Map;
 
 @Command(
         name = "jms",
-        description = "JMS queues, topics, subscriptions and transactions in doubt.",
+        description = "Manages JMS queues, topics, subscriptions and in-doubt transactions.",
         subcommands = {
             JmsCommands.List.class,
             JmsCommands.Put.class,

@@ -22,7 +22,7 @@ import java.time.Instant;
 
 @Command(
         name = "message",
-        description = "Single messages: show one, find some, take a delayed one back.",
+        description = "Shows, finds and recalls individual messages.",
         subcommands = {
             MessageCommand.Show.class,
             MessageCommand.Find.class,
@@ -30,10 +30,10 @@ import java.time.Instant;
         })
 public final class MessageCommand extends CommandGroup {
 
-    @Command(name = "show", description = "A message by the broker's id.")
+    @Command(name = "show", description = "Shows the message with a broker-assigned id.")
     static final class Show extends ClusterCommand {
 
-        @Parameters(paramLabel = "BROKER-ID")
+        @Parameters(paramLabel = "BROKER-ID", description = "Broker-assigned message id.")
         private String id = "";
 
         @Override
@@ -54,8 +54,8 @@ public final class MessageCommand extends CommandGroup {
     @Command(
             name = "recall",
             description = {
-                "Takes a delayed message back that waits for its time.",
-                "Exit code 1: it does not wait any more."
+                "Cancels a delayed message.",
+                "Exits with 1 if it is no longer pending."
             })
     static final class Recall extends ClusterCommand {
 
@@ -70,10 +70,12 @@ public final class MessageCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "find", description = "Messages of a topic by a key or their sender's id.")
+    @Command(
+            name = "find",
+            description = "Finds a topic's messages by key or by producer-assigned id.")
     static final class Find extends ClusterCommand {
 
-        @Parameters(paramLabel = "TOPIC")
+        @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
         private String topic = "";
 
         @ArgGroup(multiplicity = "1")
@@ -83,14 +85,22 @@ public final class MessageCommand extends CommandGroup {
                 names = "--count",
                 paramLabel = "NUMBER",
                 defaultValue = "32",
-                description = "The most to show (${DEFAULT-VALUE}).")
+                description = "Maximum number of messages (${DEFAULT-VALUE}).")
         private int count;
 
         private static final class By {
-            @Option(names = "--key", required = true, paramLabel = "KEY", description = "A key.")
+            @Option(
+                    names = "--key",
+                    required = true,
+                    paramLabel = "KEY",
+                    description = "Message key.")
             private @Nullable String key;
 
-            @Option(names = "--id", required = true, paramLabel = "ID", description = "An id.")
+            @Option(
+                    names = "--id",
+                    required = true,
+                    paramLabel = "ID",
+                    description = "Producer-assigned message id.")
             private @Nullable String id;
         }
 

@@ -15,7 +15,7 @@ import java.util.Map;
 
 @Command(
         name = "node",
-        description = "Nodes of the cluster: which there are, and which of them are masters.",
+        description = "Manages the nodes of the cluster.",
         subcommands = {
             NodeCommand.List.class,
             NodeCommand.Invite.class,
@@ -27,7 +27,7 @@ import java.util.Map;
         })
 public final class NodeCommand extends CommandGroup {
 
-    @Command(name = "list", description = "The nodes of the cluster.")
+    @Command(name = "list", description = "Lists the nodes.")
     static final class List extends ConsoleCommand {
         @Override
         public void run(ApiClient client) {
@@ -50,13 +50,13 @@ public final class NodeCommand extends CommandGroup {
     @Command(
             name = "hand-over",
             description = {
-                "Hands over every group of which a node is master, one after the other.",
-                "It may be elected again: stop it, or hand over again after that.",
-                "Exit code 1: some could not be handed over."
+                "Transfers all master roles of a node to other replicas.",
+                "The node can be elected again; 'node drain' prevents that. Exits with 1 if a"
+                        + " transfer fails."
             })
     static final class HandOver extends ConsoleCommand {
 
-        @Parameters(paramLabel = "NODE")
+        @Parameters(paramLabel = "NODE", description = "Name of the node.")
         private String node = "";
 
         @Override
@@ -72,7 +72,8 @@ public final class NodeCommand extends CommandGroup {
         command.print(done, "group", "from", "to", "obstacle");
         for (JsonNode each : done) {
             if (!each.path("possible").asBoolean()) {
-                throw new StartException("Group " + each.path("group").asText() + " stays");
+                throw new StartException(
+                        "Group " + each.path("group").asText() + " was not handed over");
             }
         }
     }
@@ -80,16 +81,16 @@ public final class NodeCommand extends CommandGroup {
     @Command(
             name = "drain",
             description = {
-                "Keeps a node from being master of anything until 'undrain', also after restarts.",
-                "It hands over what it is master of. Refused with the reason where no other",
-                "replica could take over. Exit code 1: some could not be handed over yet."
+                "Transfers a node's master roles and excludes it from elections.",
+                "This persists across restarts until 'node undrain'. Rejected if no other replica"
+                        + " can take over. Exits with 1 if a transfer fails."
             })
     static final class Drain extends ConsoleCommand {
 
-        @Parameters(paramLabel = "NODE")
+        @Parameters(paramLabel = "NODE", description = "Name of the node.")
         private String node = "";
 
-        @Option(names = "--dry-run", description = "Only says what it would do.")
+        @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
         private boolean isDryRun;
 
         @Override
@@ -102,12 +103,12 @@ public final class NodeCommand extends CommandGroup {
     @Command(
             name = "balance",
             description = {
-                "Spreads masters over the nodes by hand-overs, one after the other: for after a",
-                "restart of nodes. Exit code 1: some could not be handed over."
+                "Distributes the masters evenly across the nodes.",
+                "Exits with 1 if a transfer fails."
             })
     static final class Balance extends ConsoleCommand {
 
-        @Option(names = "--dry-run", description = "Only says what it would do.")
+        @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
         private boolean isDryRun;
 
         @Override
@@ -120,12 +121,12 @@ public final class NodeCommand extends CommandGroup {
     @Command(
             name = "undrain",
             description = {
-                "Lets a node be master again. It becomes it by an election, or by hand-over:",
-                "'node balance' spreads masters as before."
+                "Makes a drained node eligible as master again.",
+                "Run 'node balance' to move masters back to it."
             })
     static final class Undrain extends ConsoleCommand {
 
-        @Parameters(paramLabel = "NODE")
+        @Parameters(paramLabel = "NODE", description = "Name of the node.")
         private String node = "";
 
         @Override

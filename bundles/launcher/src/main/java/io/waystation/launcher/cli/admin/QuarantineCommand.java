@@ -26,10 +26,7 @@ import java.util.stream.Stream;
 
 @Command(
         name = "quarantine",
-        description = {
-            "What replicas of this node had to cut off their logs when another had become master:",
-            "list it, export it, store its messages again, remove it."
-        },
+        description = "Manages the messages that this node's replicas truncated after a failover.",
         subcommands = {
             QuarantineCommand.ListTails.class,
             QuarantineCommand.Export.class,
@@ -44,7 +41,7 @@ public final class QuarantineCommand extends CommandGroup {
         return PATH + "/" + ApiClient.encoded(id);
     }
 
-    @Command(name = "list", description = "What all groups of the node keep.")
+    @Command(name = "list", description = "Lists the quarantined log tails of this node.")
     static final class ListTails extends ConsoleCommand {
         private static final String[] COLUMNS = {
             "id",
@@ -67,7 +64,7 @@ public final class QuarantineCommand extends CommandGroup {
 
     /** About one tail. */
     abstract static class OfTail extends ConsoleCommand {
-        @Parameters(paramLabel = "ID", description = "As list says.")
+        @Parameters(paramLabel = "ID", description = "Id shown by 'quarantine list'.")
         private String id = "";
 
         final String id() {
@@ -78,8 +75,8 @@ public final class QuarantineCommand extends CommandGroup {
     @Command(
             name = "export",
             description = {
-                "Writes the messages into DIR/messages.jsonl, a JSON object in each line; its",
-                "body is base64."
+                "Exports the messages to DIR/messages.jsonl.",
+                "Each line is a JSON object with a Base64 body."
             })
     static final class Export extends OfTail {
         private static final String FILE = "messages.jsonl";
@@ -88,7 +85,7 @@ public final class QuarantineCommand extends CommandGroup {
                 names = "--out",
                 paramLabel = "DIR",
                 required = true,
-                description = "An empty folder here, or one that is not there yet.")
+                description = "An empty or new local directory.")
         private Path out = Path.of("");
 
         @Override
@@ -113,7 +110,7 @@ public final class QuarantineCommand extends CommandGroup {
                 DurableFiles.move(part, whole);
                 tell(whole, messages);
             } catch (IOException e) {
-                throw new StartException("The folder " + out + " cannot be written: " + e, e);
+                throw new StartException("The directory " + out + " cannot be written: " + e, e);
             }
         }
 
@@ -122,7 +119,7 @@ public final class QuarantineCommand extends CommandGroup {
                 try (Stream<Path> there = Files.list(out)) {
                     if (there.findAny().isPresent()) {
                         throw new StartException(
-                                out + " is not empty: an export takes a folder of its own");
+                                out + " is not empty: choose an empty or new directory");
                     }
                 }
             }
@@ -151,15 +148,15 @@ public final class QuarantineCommand extends CommandGroup {
     @Command(
             name = "republish",
             description = {
-                "Has the group's present master store the messages again, as new ones at the end",
-                "of their queues. One that is stored already, by its sender's id, is not stored",
-                "twice: the command can be given again when it was cut short. Delayed messages,",
-                "those of transactions and of the system's topics are left out."
+                "Appends the quarantined messages to their queues.",
+                "Messages whose producer-assigned id is already stored are skipped, so the command"
+                        + " can be repeated. Delayed, transactional and system messages are not"
+                        + " republished."
             })
     static final class Republish extends OfTail {
         @Option(
                 names = "--dry-run",
-                description = "Only says how many there are of each topic, and what would be done.")
+                description = "Shows the outcome for each topic without changing anything.")
         private boolean isDryRun;
 
         @Override
@@ -190,9 +187,9 @@ public final class QuarantineCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "remove", description = "Deletes what is kept, for good.")
+    @Command(name = "remove", description = "Permanently deletes a quarantined log tail.")
     static final class Remove extends OfTail {
-        @Option(names = "--yes", required = true, description = "That this is meant.")
+        @Option(names = "--yes", required = true, description = "Confirms the deletion.")
         @SuppressWarnings("UnusedVariable") // read by the command line
         private boolean yes;
 

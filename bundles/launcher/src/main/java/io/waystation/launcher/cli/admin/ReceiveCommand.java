@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
         name = "receive",
         description = {
             "Prints messages of a topic.",
-            "Without a group it only looks: nothing is consumed, no offset is kept.",
-            "With one it consumes them for the group. Exit code 0 also if there are none."
+            "With --group it consumes them; otherwise no offset is committed. Exits with 0 even if"
+                    + " there are none."
         })
 public final class ReceiveCommand extends ClusterCommand {
 
@@ -41,7 +41,7 @@ public final class ReceiveCommand extends ClusterCommand {
     /** How long the end waits for a message that is not to be printed any more. */
     private static final int CLOSE_MS = 200;
 
-    @Parameters(paramLabel = "TOPIC", description = "What to read.")
+    @Parameters(paramLabel = "TOPIC", description = "Topic to read.")
     private String topic = "";
 
     @Option(
@@ -54,28 +54,29 @@ public final class ReceiveCommand extends ClusterCommand {
             names = "--tags",
             paramLabel = "TAGS",
             defaultValue = "*",
-            description = "Only these: 'A || B' (${DEFAULT-VALUE}).")
+            description = "Tag filter such as 'A || B' (${DEFAULT-VALUE}).")
     private String tags = "";
 
     @Option(
             names = "--from",
             paramLabel = "earliest|latest",
             defaultValue = "earliest",
-            description = "Where to begin; a group that has offsets goes on (${DEFAULT-VALUE}).")
+            description =
+                    "Start position, unless the group has committed offsets (${DEFAULT-VALUE}).")
     private Start from = Start.earliest;
 
     @Option(
             names = "--count",
             paramLabel = "NUMBER",
             defaultValue = "10",
-            description = "Ends after so many (${DEFAULT-VALUE}).")
+            description = "Maximum number of messages (${DEFAULT-VALUE}).")
     private int count;
 
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
             defaultValue = "0",
-            description = "Waits so long for what is not there yet (${DEFAULT-VALUE}).")
+            description = "How long to wait for new messages (${DEFAULT-VALUE}).")
     private int waitSeconds;
 
     /** In lower case, as it is typed. */

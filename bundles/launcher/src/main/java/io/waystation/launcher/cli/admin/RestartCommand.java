@@ -18,17 +18,17 @@ import java.util.concurrent.locks.LockSupport;
 @Command(
         name = "restart",
         description = {
-            "Restarts a node: says what that means for each of its broker groups, then waits until",
-            "it is back and its replicas are in sync again. Exit code 1: not within --timeout."
+            "Restarts a node and waits until its replicas are in sync.",
+            "Shows the effect on each broker group first. Exits with 1 after --timeout."
         })
 final class RestartCommand extends ConsoleCommand {
 
     private static final long POLL_INTERVAL_NS = 300_000_000;
 
-    @Parameters(paramLabel = "NODE")
+    @Parameters(paramLabel = "NODE", description = "Name of the node.")
     private String node = "";
 
-    @Option(names = "--dry-run", description = "Only says what it would mean.")
+    @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
     private boolean isDryRun;
 
     @Override

@@ -34,22 +34,23 @@ import java.util.concurrent.Callable;
 @Command(
         name = "restore",
         description = {
-            "Makes a backup the data of a node that does not run; checks the backup before.",
-            "What came after the backup is gone then, and its offsets are given again.",
-            "For a node that is alone: a replica of a cluster is rebuilt from the others."
+            "Verifies a backup and restores it to a stopped node.",
+            "Later messages are lost, and their offsets are reused."
         })
 final class RestoreCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "DIR", description = "What create was given, or a folder in it.")
+    @Parameters(
+            paramLabel = "DIR",
+            description = "The backup directory, or one group's subdirectory.")
     private Path folder = Path.of("");
 
-    @Option(names = "--dry-run", description = "Only says what it would do.")
+    @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
     private boolean isDryRun;
 
-    @Option(names = "--replace", description = "Data that the group has is deleted.")
+    @Option(names = "--replace", description = "Deletes the group's existing data.")
     private boolean replace;
 
-    @Option(names = "--json", description = "JSON instead of a table.")
+    @Option(names = "--json", description = "Prints JSON instead of a table.")
     private boolean json;
 
     @Mixin private SettingOptions settings = new SettingOptions();
@@ -72,9 +73,9 @@ final class RestoreCommand implements Callable<Integer> {
                         .orElseThrow(
                                 () ->
                                         new AlreadyRunningException(
-                                                "A node runs on "
+                                                "A node is running in "
                                                         + home.root()
-                                                        + ": stop it before"))) {
+                                                        + ": stop it first"))) {
             show(backups, restore);
             markIfNew(home);
             for (Backup backup : backups) {
@@ -93,8 +94,8 @@ final class RestoreCommand implements Callable<Integer> {
             if (!replace && !isDryRun && restore.replaces(backup)) {
                 throw new StartException(
                         restore.target(backup)
-                                + " holds data. Nothing was done: --replace deletes it, --dry-run"
-                                + " says what would happen");
+                                + " holds data. Nothing was changed: use --replace to delete it, or"
+                                + " --dry-run to preview");
             }
             BackupTable.add(table, backup, StoredBackups.verify(backup), restore.target(backup));
         }

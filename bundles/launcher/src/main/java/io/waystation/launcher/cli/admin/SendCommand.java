@@ -29,15 +29,15 @@ import java.util.concurrent.CompletionException;
 @Command(
         name = "send",
         description = {
-            "Sends a message; without a body one for each line of the input.",
-            "Prints where each is stored. Exit code 0: all are."
+            "Sends BODY, or one message for each line of standard input.",
+            "Prints the queue and offset of each. Exits with 0 if all were stored."
         })
 public final class SendCommand extends ClusterCommand {
 
     /** Sends whose answer is awaited while more lines are read. */
     private static final int UNANSWERED_MAX = 1_024;
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "Where to.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Destination topic.")
     private String topic = "";
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "BODY", description = "Text to send.")
@@ -49,28 +49,25 @@ public final class SendCommand extends ClusterCommand {
     @Option(
             names = "--key",
             paramLabel = "KEY",
-            description = "Key by which it can be found; may be given more than once.")
+            description = "Key for finding the message. Repeatable.")
     private List<String> keys = List.of();
 
     @Option(
             names = "--property",
             paramLabel = "NAME=VALUE",
-            description = "Property of yours; may be given more than once.")
+            description = "User property. Repeatable.")
     private Map<String, String> properties = Map.of();
 
     @Option(
             names = "--ordering-key",
             paramLabel = "KEY",
-            description = "Messages with the same one go to the same queue, in order.")
+            description = "Messages with the same ordering key go to the same queue, in order.")
     private @Nullable String orderingKey;
 
     @Option(
             names = "--delay",
             paramLabel = "SECONDS",
-            description = {
-                "Delivers it so much later (0 or more).",
-                "Until then, 'message recall' takes it back."
-            })
+            description = "Delays the delivery. Until then, 'message recall' can cancel it.")
     private @Nullable Integer delaySeconds;
 
     @Option(

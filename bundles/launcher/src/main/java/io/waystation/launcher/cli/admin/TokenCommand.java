@@ -34,7 +34,7 @@ public final class TokenCommand extends CommandGroup {
 
     @Command(name = "create", description = "Creates a token and prints its secret, once.")
     static final class Create extends ConsoleCommand {
-        @Parameters(paramLabel = "NAME")
+        @Parameters(paramLabel = "NAME", description = "Name of the token.")
         private String name = "";
 
         @Option(
@@ -53,7 +53,7 @@ public final class TokenCommand extends CommandGroup {
 
     @Command(name = "revoke", description = "Revokes a token on all nodes.")
     static final class Revoke extends ConsoleCommand {
-        @Parameters(paramLabel = "NAME")
+        @Parameters(paramLabel = "NAME", description = "Name of the token.")
         private String name = "";
 
         @Override

@@ -29,7 +29,7 @@ import java.util.Set;
 
 @Command(
         name = "topic",
-        description = "Topics: which there are, what is in them; make and delete.",
+        description = "Manages topics.",
         subcommands = {
             TopicCommand.List.class,
             TopicCommand.Show.class,
@@ -40,10 +40,10 @@ import java.util.Set;
         })
 public final class TopicCommand extends CommandGroup {
 
-    @Command(name = "list", description = "Names of the topics.")
+    @Command(name = "list", description = "Lists the topics.")
     static final class List extends ClusterCommand {
 
-        @Option(names = "--all", description = "The system's, retries and dead letters too.")
+        @Option(names = "--all", description = "Includes system, retry and dead-letter topics.")
         private boolean all;
 
         @Override
@@ -65,10 +65,12 @@ public final class TopicCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "show", description = "What is in each queue of a topic.")
+    @Command(
+            name = "show",
+            description = "Shows the offsets and message count of each queue of a topic.")
     static final class Show extends ClusterCommand {
 
-        @Parameters(paramLabel = "TOPIC")
+        @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
         private String topic = "";
 
         @Override
@@ -91,10 +93,10 @@ public final class TopicCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "create", description = "Makes a topic on every broker group, or changes it.")
+    @Command(name = "create", description = "Creates or updates a topic on every broker group.")
     static final class Create extends ClusterCommand {
 
-        @Parameters(paramLabel = "TOPIC")
+        @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
         private String topic = "";
 
         @Option(
@@ -118,15 +120,15 @@ public final class TopicCommand extends CommandGroup {
     @Command(
             name = "local-first",
             description = {
-                "Has clients write and read a topic in their own zone as long as it can be.",
-                "On every broker group that has it, at once."
+                "Keeps a topic's clients in their own zone whenever possible.",
+                "Applies immediately on every broker group that has the topic."
             })
     static final class LocalFirst extends ConsoleCommand {
 
-        @Parameters(paramLabel = "TOPIC")
+        @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
         private String topic = "";
 
-        @Option(names = "--off", description = "No longer.")
+        @Option(names = "--off", description = "Disables local-first routing.")
         private boolean off;
 
         @Override
@@ -139,11 +141,10 @@ public final class TopicCommand extends CommandGroup {
     @Command(
             name = "spread",
             description = {
-                "Brings a topic, or all, to the broker groups that lack it: for after a new group.",
-                "The settings of its consumer groups come with it.",
-                "With --groups to these alone. From another it goes when all of it is consumed;",
-                "nothing more is written to it there until then. Exit code 1: there is something",
-                "left, give the command again."
+                "Assigns topics and their consumer groups to broker groups.",
+                "With --groups, a topic becomes read-only on all other broker groups and is removed"
+                        + " from them once it is fully consumed. Exits with 1 while a removal is"
+                        + " pending; repeat the command later."
             })
     static final class Spread extends ConsoleCommand {
 
@@ -151,7 +152,7 @@ public final class TopicCommand extends CommandGroup {
         private Which which = new Which();
 
         private static final class Which {
-            @Parameters(paramLabel = "TOPIC")
+            @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
             private @Nullable String topic;
 
             @Option(names = "--all", required = true, description = "All topics.")
@@ -162,10 +163,10 @@ public final class TopicCommand extends CommandGroup {
                 names = "--groups",
                 paramLabel = "GROUP",
                 split = ",",
-                description = "Broker groups, joined by commas; all without it.")
+                description = "Broker groups, separated by commas. Default: all.")
         private String[] groups = {};
 
-        @Option(names = "--dry-run", description = "Only says what it would do.")
+        @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
         private boolean isDryRun;
 
         @Override
@@ -215,7 +216,7 @@ public final class TopicCommand extends CommandGroup {
     @Command(name = "delete", description = "Deletes a topic with its messages.")
     static final class Delete extends ClusterCommand {
 
-        @Parameters(paramLabel = "TOPIC")
+        @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
         private String topic = "";
 
         @Override

@@ -15,8 +15,7 @@ import java.util.Map;
 
 @Command(
         name = "voter",
-        description =
-                "Nodes that vote about who is master: which they are; let more vote, or fewer.",
+        description = "Manages the voters of the controller, which elects masters.",
         subcommands = {
             VoterCommand.ListAll.class,
             VoterCommand.Add.class,
@@ -26,7 +25,7 @@ public final class VoterCommand extends CommandGroup {
 
     private static final String PATH = "/voters";
 
-    @Command(name = "list", description = "Nodes that vote, and those that shall.")
+    @Command(name = "list", description = "Lists the current and the desired voters.")
     static final class ListAll extends ConsoleCommand {
         @Override
         public void run(ApiClient client) {
@@ -41,9 +40,9 @@ public final class VoterCommand extends CommandGroup {
     @Command(
             name = "add",
             description = {
-                "Lets nodes vote that do not, one after the other, while everything goes on.",
-                "Three voters bear the loss of one, five that of two. Say all at once: two bear",
-                "none, so that the cluster is no safer until the third votes."
+                "Adds voters without interrupting the cluster.",
+                "Three voters tolerate one failure and five tolerate two. Two tolerate none, so go"
+                        + " from one to three in a single command."
             })
     static final class Add extends ChangeCommand {
         @Override
@@ -55,8 +54,9 @@ public final class VoterCommand extends CommandGroup {
     @Command(
             name = "remove",
             description = {
-                "Takes the vote from nodes, one after the other, while everything goes on.",
-                "Do it before a node goes for good; more than half of the others have to run."
+                "Removes voters without interrupting the cluster.",
+                "Do this before retiring a node. A majority of the remaining voters must be"
+                        + " running."
             })
     static final class Remove extends ChangeCommand {
         @Override
@@ -68,10 +68,10 @@ public final class VoterCommand extends CommandGroup {
     /** Changes who votes, or only says what that means. */
     abstract static class ChangeCommand extends ConsoleCommand {
 
-        @Parameters(paramLabel = "NODE", arity = "1..*")
+        @Parameters(paramLabel = "NODE", arity = "1..*", description = "Name of the node.")
         private List<String> nodes = List.of();
 
-        @Option(names = "--dry-run", description = "Only says what it would mean.")
+        @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
         private boolean isDryRun;
 
         final void change(ApiClient client, String what) {

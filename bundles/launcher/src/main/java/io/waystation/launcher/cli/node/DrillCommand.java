@@ -27,9 +27,9 @@ import java.util.concurrent.ThreadLocalRandom;
 @Command(
         name = "drill",
         description = {
-            "Starts a cluster on this machine, loads it, does harm to it, and judges from all",
-            "that was sent and read whether anything was lost, doubled or out of order.",
-            "Exit code 0: what the strategy promises was held; 1: it was not."
+            "Injects faults into a local cluster under load.",
+            "Checks for lost, duplicated and reordered messages, and exits with 1 if the strategy's"
+                    + " guarantees were violated."
         })
 public final class DrillCommand extends LocalClusterCommand.OnCluster {
 
@@ -39,8 +39,8 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
             split = ",",
             defaultValue = "kill",
             description = {
-                "What happens, in turn: kill and cut (a master that leads the controller, too),",
-                "kill-master (another leads), kill-slave, stop, pause, stall, mute, deaf,",
+                "Faults to inject in turn: kill and cut (a master that is the controller leader),",
+                "kill-master (any other master), kill-slave, stop, pause, stall, mute, deaf,",
                 "cut-controller, flap, restart-all",
                 "(${DEFAULT-VALUE})."
             })
@@ -50,20 +50,20 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "5",
-            description = "How many faults (${DEFAULT-VALUE}).")
+            description = "Number of faults to inject (${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--minutes",
             paramLabel = "N",
             defaultValue = "1440",
-            description = "Begins no fault after so long, and judges (${DEFAULT-VALUE}).")
+            description = "Time after which no further fault is injected (${DEFAULT-VALUE}).")
     private int minutes;
 
     @Option(
             names = "--seed",
             paramLabel = "S",
-            description = "Chooses moments and groups; printed when it is not given.")
+            description = "Random seed, for repeating a run. The seed in use is printed.")
     private @Nullable Long seed;
 
     @Option(
@@ -77,41 +77,38 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Nodes (${DEFAULT-VALUE}).")
+            description = "Number of nodes (${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
             names = "--groups",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Broker groups (${DEFAULT-VALUE}).")
+            description = "Number of broker groups (${DEFAULT-VALUE}).")
     private int groups;
 
     @Option(
             names = "--strategy",
             paramLabel = "NAME",
             defaultValue = "sync",
-            description = "How groups replicate: sync, async or raft (${DEFAULT-VALUE}).")
+            description = "Replication strategy: sync, async or raft (${DEFAULT-VALUE}).")
     private String strategy = "";
 
     @Option(
             names = "--apart",
-            description = {
-                "Each node in a network of its own, as between machines: what is cut is dropped,",
-                "and name servers are cut off, too. Linux; begin the command line with",
-                "'unshare --map-root-user --net'."
-            })
+            description =
+                    "Runs each node in its own network namespace, so that partitions drop packets"
+                            + " and affect name servers too. Linux only; prefix the command with"
+                            + " 'unshare --map-root-user --net'.")
     private boolean apart;
 
     @Option(
             names = "--report",
             paramLabel = "FILE",
-            description = "Writes the result as JSON there, too.")
+            description = "Also writes the result to this file as JSON.")
     private @Nullable Path report;
 
-    @Option(
-            names = "--keep",
-            description = "Leaves the nodes running; otherwise they are stopped at last.")
+    @Option(names = "--keep", description = "Leaves the nodes running after the drill.")
     private boolean keep;
 
     @Mixin private SettingOptions settings = new SettingOptions();
@@ -120,7 +117,7 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
     LocalCluster open() {
         if (keep && (apart || chosen().stream().anyMatch(Fault::isOfNetwork))) {
             throw new IllegalArgumentException(
-                    "--keep: connections that can be cut end with this command");
+                    "--keep cannot be combined with --apart or network faults");
         }
         Path program = Installation.find().script();
         return apart

@@ -33,8 +33,8 @@ import java.util.function.Consumer;
 @Command(
         name = "local-cluster",
         description = {
-            "A cluster of real node processes on this machine, to try it and to break it.",
-            "Everything lies in one folder: a home for each node (n1, n2, ...), and cluster.json."
+            "Runs a cluster of node processes on this machine, for evaluation and testing.",
+            "One directory holds cluster.json and a home for each node (n1, n2, ...)."
         },
         subcommands = {
             LocalClusterCommand.Start.class,
@@ -55,7 +55,7 @@ public final class LocalClusterCommand extends CommandGroup {
                 names = "--dir",
                 paramLabel = "DIR",
                 required = true,
-                description = "Folder of the cluster.")
+                description = "Directory of the cluster.")
         private Path folder = Path.of("");
 
         @Spec private @Nullable CommandSpec spec;
@@ -128,27 +128,28 @@ public final class LocalClusterCommand extends CommandGroup {
     @Command(
             name = "start",
             description = {
-                "Makes a cluster in a folder and starts it, or starts the one that is there.",
-                "Prints a table, then READY with the name servers once every group has a master",
-                "that takes messages. The nodes run on until local-cluster stop."
+                "Starts a local cluster, creating it if necessary.",
+                "Prints a table, then READY with the name servers once every group accepts writes."
+                        + " The nodes run until 'local-cluster stop'."
             })
     static final class Start extends Starting {
 
-        @Option(names = "--nodes", paramLabel = "N", description = "1 to 9; 3 if not given.")
+        @Option(
+                names = "--nodes",
+                paramLabel = "N",
+                description = "Number of nodes, 1 to 9. Default: 3.")
         private @Nullable Integer nodes;
 
         @Option(
                 names = "--strategy",
                 paramLabel = "NAME",
-                description =
-                        "How groups replicate: sync (if not given), async, raft, or single: not at"
-                                + " all.")
+                description = "Replication strategy: sync (default), async, raft or single.")
         private @Nullable String strategy;
 
         @Option(
                 names = "--groups",
                 paramLabel = "N",
-                description = "Broker groups; as many as nodes if not given.")
+                description = "Number of broker groups. Default: one per node.")
         private @Nullable Integer groups;
 
         @Option(
@@ -178,10 +179,9 @@ public final class LocalClusterCommand extends CommandGroup {
                     || strategy != null
                     || !settings.overrides().isEmpty()) {
                 throw new IllegalArgumentException(
-                        "There is a cluster in "
+                        "A cluster already exists in "
                                 + folder()
-                                + ": say nothing but --dir to start it as it was made, or choose"
-                                + " another folder");
+                                + ": specify only --dir to start it, or choose another directory");
             }
             return super.open();
         }
@@ -222,10 +222,8 @@ public final class LocalClusterCommand extends CommandGroup {
     @Command(
             name = "add",
             description = {
-                "Starts a further node, which joins the others while they go on. It has no replica",
-                "and no vote yet: see 'broker-group add-replica' and 'voter add'. There are as"
-                        + " many",
-                "broker groups as before."
+                "Adds a node to the running cluster.",
+                "It has no replica and no vote yet: see 'broker-group add-replica' and 'voter add'."
             })
     static final class Add extends Starting {
         @Override
@@ -233,16 +231,16 @@ public final class LocalClusterCommand extends CommandGroup {
             String node = cluster.add(limit());
             out().printf(
                             "%s: has joined, and holds no messages yet. To give it a replica of a"
-                                    + " broker group:%n  waystation broker-group add-replica GROUP"
-                                    + " %s --home %s%n",
+                                + " broker group:%n  waystation broker-group add-replica GROUP %s"
+                                + " --home %s%n",
                             node, node, folder().resolve(node));
         }
     }
 
-    @Command(name = "status", description = "What each node says of its replicas.")
+    @Command(name = "status", description = "Shows the state of each node and replica.")
     static final class Status extends OnCluster {
 
-        @Option(names = "--json", description = "One JSON object instead of a table.")
+        @Option(names = "--json", description = "Prints a JSON object instead of a table.")
         private boolean json;
 
         @Override
@@ -264,7 +262,7 @@ public final class LocalClusterCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "pause", description = "Freezes a node (SIGSTOP).")
+    @Command(name = "pause", description = "Pauses a node (SIGSTOP).")
     static final class Pause extends OnNode {
         @Override
         void run(LocalCluster cluster) {
@@ -273,21 +271,18 @@ public final class LocalClusterCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "resume", description = "Lets a frozen node go on (SIGCONT).")
+    @Command(name = "resume", description = "Resumes a paused node (SIGCONT).")
     static final class Resume extends OnNode {
         @Override
         void run(LocalCluster cluster) {
             cluster.resume(node());
-            out().println(node() + ": goes on");
+            out().println(node() + ": resumed");
         }
     }
 
     @Command(
             name = "restart",
-            description = {
-                "Starts a node, which is stopped before (SIGTERM) if it runs; or all nodes, one",
-                "after the other, so that clients can go on meanwhile."
-            })
+            description = "Starts or restarts one node, or performs a rolling restart.")
     static final class Restart extends Starting {
 
         @ArgGroup(multiplicity = "1")
@@ -300,7 +295,7 @@ public final class LocalClusterCommand extends CommandGroup {
             @Option(
                     names = "--rolling",
                     required = true,
-                    description = "All nodes, none before every replica is in sync.")
+                    description = "Restarts all nodes in turn, each once every replica is in sync.")
             private boolean rolling;
         }
 

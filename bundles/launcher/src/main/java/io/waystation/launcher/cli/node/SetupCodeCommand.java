@@ -17,8 +17,8 @@ import java.util.concurrent.Callable;
 @Command(
         name = "setup-code",
         description = {
-            "Shows the code that the console asks for at its first start.",
-            "Exit code 1: there is none, because the console has its first user or never ran."
+            "Prints the one-time code for creating the first console user.",
+            "Exits with 1 if a user already exists or the console has never run."
         })
 public final class SetupCodeCommand implements Callable<Integer> {
 
@@ -37,7 +37,7 @@ public final class SetupCodeCommand implements Callable<Integer> {
             System.err.println(
                     "There is no code in "
                             + file
-                            + ": the console has its first user, or did not run yet");
+                            + ": a console user already exists, or the console has never run");
             return ExitCode.FAILED;
         }
     }

@@ -104,7 +104,7 @@ public final class StartCommand implements Callable<Integer> {
                         + timeoutSeconds
                         + " s; the node (pid "
                         + node.pid()
-                        + ") goes on starting, see "
+                        + ") is still starting; see "
                         + home.log().resolve("waystation.log"));
     }
 

@@ -27,14 +27,14 @@ import java.util.concurrent.Callable;
 @Command(
         name = "status",
         description = {
-            "Says whether a node runs on this home, and where its roles are.",
-            "Exit code 0: it runs; 1: it does not."
+            "Shows the state and addresses of the local node.",
+            "Exits with 1 if it is not running."
         })
 public final class StatusCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
-    @Option(names = "--json", description = "One JSON object instead of a table.")
+    @Option(names = "--json", description = "Prints a JSON object instead of a table.")
     private boolean json;
 
     @Override

@@ -22,8 +22,8 @@ import java.util.concurrent.locks.LockSupport;
 @Command(
         name = "stop",
         description = {
-            "Stops the node of this home (SIGTERM) and waits until it has ended.",
-            "Where no node runs there is nothing to do, which is no failure."
+            "Stops the local node (SIGTERM) and waits until it has exited.",
+            "Also succeeds if the node is not running."
         })
 public final class StopCommand implements Callable<Integer> {
 
@@ -33,14 +33,14 @@ public final class StopCommand implements Callable<Integer> {
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "30",
-            description = "How long to wait for the end (${DEFAULT-VALUE}).")
+            description = "How long to wait for the node to exit (${DEFAULT-VALUE}).")
     private int timeoutSeconds;
 
     @Override
     public Integer call() throws Exception {
         Home home = GlobalOptions.of(spec).home().requireAccess();
         if (!NodeLock.isTaken(home)) {
-            System.out.println("No node runs on " + home.root());
+            System.out.println("No node is running in " + home.root());
             return ExitCode.OK;
         }
         long endNs = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
@@ -50,11 +50,11 @@ public final class StopCommand implements Callable<Integer> {
                         .orElseThrow(
                                 () ->
                                         new StartException(
-                                                "A node runs on "
+                                                "A node is running in "
                                                         + home.root()
                                                         + ", but "
                                                         + NodeState.file(home)
-                                                        + " does not say which process it is: try"
+                                                        + " does not identify its process: try"
                                                         + " again, or find it with ps"));
         node.destroy();
         while (NodeLock.isTaken(home)) {
@@ -62,9 +62,9 @@ public final class StopCommand implements Callable<Integer> {
                 throw new StartException(
                         "The node (pid "
                                 + node.pid()
-                                + ") has not ended after "
+                                + ") has not exited after "
                                 + timeoutSeconds
-                                + " s; its log says what it waits for: "
+                                + " s; see its log: "
                                 + home.log().resolve("waystation.log"));
             }
             LockSupport.parkNanos(Commands.POLL_INTERVAL_NS);

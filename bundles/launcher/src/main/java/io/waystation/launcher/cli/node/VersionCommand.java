@@ -8,7 +8,7 @@ import picocli.CommandLine.IVersionProvider;
 
 import java.util.concurrent.Callable;
 
-@Command(name = "version", description = "Says which version this is, and of Java.")
+@Command(name = "version", description = "Prints the versions of Waystation and Java.")
 public final class VersionCommand implements Callable<Integer>, IVersionProvider {
 
     @Override

@@ -3,6 +3,7 @@ package io.waystation.spi.settings.catalog;
 import static io.waystation.spi.settings.catalog.Sizes.GIB;
 import static io.waystation.spi.settings.catalog.Sizes.TIB;
 
+import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.ValueType.Choice;
 import io.waystation.spi.settings.ValueType.Whole;
@@ -60,6 +61,20 @@ final class ReplicationSettings {
                                     + " message. async: the master has it. raft: a majority of the"
                                     + " replicas has it, and the replicas elect their own master."
                                     + " Overrides broker.strategy."),
+                    new Setting(
+                            Scope.GROUP,
+                            "minZones",
+                            new Whole(1, 9),
+                            "1",
+                            "Number of zones that must store a message before the sync or raft"
+                                    + " strategy acknowledges it."),
+                    new Setting(
+                            Scope.GROUP,
+                            "belowMinZones",
+                            new Choice(List.of("refuse", "degrade")),
+                            "refuse",
+                            "Behaviour while fewer than minZones zones are in sync. refuse: writes"
+                                    + " fail. degrade: writes continue in the surviving zones."),
                     Setting.node(
                             "broker.quarantine.bytesMax",
                             new Whole(0, 16 * TIB),
