@@ -1,0 +1,60 @@
+package io.waystation.jmstests.benchmark;
+
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.jms.WaystationConnectionFactory;
+import io.waystation.jmstests.cluster.TestCluster;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntFunction;
+
+import javax.jms.ConnectionFactory;
+import javax.jms.JMSContext;
+import javax.jms.JMSProducer;
+
+/** Prints a node's live heap with many queues and one deep queue, and its recovery time. */
+final class CapacityBenchmark {
+    private static final int QUEUES = Integer.getInteger("queues", 10_000);
+    private static final int MESSAGES = Integer.getInteger("messages", 10_000_000);
+    private static final int BATCH_SIZE = 1_000;
+    private static final byte[] BODY = new byte[100];
+
+    private CapacityBenchmark() {}
+
+    public static void main(String[] arguments) throws Exception {
+        try (TestCluster node = new TestCluster(1, 1, ClusterPlan.SINGLE, true)) {
+            ConnectionFactory factory = new WaystationConnectionFactory(node.url());
+            send(factory, QUEUES, i -> "Q" + i);
+            send(factory, MESSAGES, i -> "DEEP");
+
+            String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+            String pid = Long.toString(node.nodes().status().nodes().getFirst().pid());
+            node.run(List.of(jcmd, pid, "GC.run"));
+            System.out.println(node.run(List.of(jcmd, pid, "GC.heap_info")));
+
+            long startNs = System.nanoTime();
+            node.nodes().kill("n1");
+            node.nodes().restart("n1", TestCluster.LIMIT);
+            Workload.receive(factory, "DEEP", 1, 1);
+            System.out.printf("kill -9 to the first message: %.1f s%n", secondsSince(startNs));
+        }
+    }
+
+    private static void send(ConnectionFactory factory, int count, IntFunction<String> queue) {
+        long startNs = System.nanoTime();
+        try (JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+            JMSProducer producer = context.createProducer();
+            for (int i = 1; i <= count; i++) {
+                producer.send(context.createQueue(queue.apply(i)), BODY);
+                if (i % BATCH_SIZE == 0 || i == count) {
+                    context.commit();
+                }
+            }
+        }
+        System.out.printf("%,d messages sent in %.0f s%n", count, secondsSince(startNs));
+    }
+
+    private static double secondsSince(long startNs) {
+        return (System.nanoTime() - startNs) / 1e9;
+    }
+}
