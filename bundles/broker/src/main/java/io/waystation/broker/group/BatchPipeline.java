@@ -107,7 +107,7 @@ final class BatchPipeline {
             List<Completion> answered = waiting;
             waiting = others;
             for (Completion completion : answered) {
-                if (completion instanceof SendCommand) {
+                if (completion instanceof SendCommand send && !send.needsCommit()) {
                     completion.committed();
                 } else {
                     others.add(completion);
@@ -408,7 +408,7 @@ final class BatchPipeline {
                     record,
                     completions,
                     new WaystationException(
-                            Category.FATAL, "The replication strategy broke: " + e, e));
+                            Category.FATAL, "The replication strategy failed: " + e, e));
         }
     }
 

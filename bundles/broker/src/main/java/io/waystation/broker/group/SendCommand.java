@@ -56,6 +56,14 @@ public abstract class SendCommand implements Completion {
         return effect;
     }
 
+    /**
+     * Returns whether the response must wait for the commit under every strategy. A producer
+     * identifies a half message by its position, which a failover can reuse until then.
+     */
+    final boolean needsCommit() {
+        return messages.getFirst().half() != null;
+    }
+
     final int topicQueues() {
         return topicQueues;
     }

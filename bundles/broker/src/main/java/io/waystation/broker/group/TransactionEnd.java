@@ -11,7 +11,8 @@ import java.util.function.Predicate;
  * @param isCommit its message is for all to see; else it goes
  * @param isAnswer it was asked for
  * @param matches whether a stored message is the one that the producer means. The position is not
- *     enough: under {@code async} a new master can reuse that of a lost half message
+ *     enough: it can be reused after a restore, or after the failure of an {@code async} master of
+ *     an earlier release
  */
 public record TransactionEnd(
         long position,

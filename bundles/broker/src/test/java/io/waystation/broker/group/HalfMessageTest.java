@@ -36,6 +36,19 @@ final class HalfMessageTest {
     }
 
     @Test
+    void isAcknowledgedOnlyWhenAFailoverCannotReuseItsPosition() {
+        group.store.log().hold(true);
+        MessageDraft half = half("a");
+        group.listener().onAcknowledged(group.store.log().bounds().endPosition());
+        group.executor.run();
+        assertEquals(List.of(), group.takeTold());
+
+        group.listener().onCommitted(group.store.log().bounds().lastIndex());
+        group.executor.run();
+        assertEquals(List.of("made T", "stored T/1@" + half.position()), group.takeTold());
+    }
+
+    @Test
     void commitShowsIt() {
         MessageDraft half = half("a");
         group.pass(1_000);
