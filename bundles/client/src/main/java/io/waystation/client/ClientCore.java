@@ -147,7 +147,7 @@ final class ClientCore implements AutoCloseable {
         try {
             timer.schedule(guarded(task), delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("closed, so not done", e);
+            LOG.debug("task skipped because the client is closed", e);
         }
     }
 
@@ -211,7 +211,7 @@ final class ClientCore implements AutoCloseable {
         callbacks.shutdown();
         try {
             if (!callbacks.awaitTermination(CALLBACKS_END_S, TimeUnit.SECONDS)) {
-                LOG.warn("callbacks of sends still run after {} s", CALLBACKS_END_S);
+                LOG.warn("send callbacks are still running after {} s", CALLBACKS_END_S);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

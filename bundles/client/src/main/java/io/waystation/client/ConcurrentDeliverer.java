@@ -65,7 +65,7 @@ final class ConcurrentDeliverer implements Deliverer {
                             if (failure == null) {
                                 delivery.reader.done(delivery);
                             } else {
-                                LOG.debug("not taken back: {}", delivery.message, failure);
+                                LOG.debug("send-back failed: {}", delivery.message, failure);
                                 core.later(
                                         () -> threads.execute(() -> consume(delivery)),
                                         options.redeliverMs());

@@ -28,7 +28,7 @@ public final class Consumer implements AutoCloseable {
 
     Consumer(ClientCore core, ConsumerOptions options, MessageListener listener) {
         if (options.subscriptions().isEmpty()) {
-            throw new IllegalArgumentException("a consumer without a subscription");
+            throw new IllegalArgumentException("a consumer needs a subscription");
         }
         this.core = core;
         this.options = options;

@@ -48,7 +48,7 @@ final class Failures {
         return new WaystationException(
                 Failure.UNCERTAIN,
                 WaystationException.NO_RESPONSE,
-                "the answer cannot be read: " + cause,
+                "invalid response: " + cause,
                 cause);
     }
 
@@ -107,11 +107,11 @@ final class Failures {
             throw asSeenHere(of(e));
         } catch (TimeoutException e) {
             throw new WaystationException(
-                    Failure.UNCERTAIN, "no answer after " + timeoutMs + " ms");
+                    Failure.UNCERTAIN, "no response after " + timeoutMs + " ms");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new WaystationException(
-                    Failure.UNCERTAIN, "interrupted while waiting for an answer");
+                    Failure.UNCERTAIN, "interrupted while waiting for a response");
         }
     }
 

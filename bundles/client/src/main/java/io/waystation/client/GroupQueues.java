@@ -87,7 +87,7 @@ final class GroupQueues {
         try {
             threads.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("closed, so not delivered", e);
+            LOG.debug("delivery skipped because the consumer is closed", e);
         }
     }
 
@@ -113,7 +113,10 @@ final class GroupQueues {
                 work();
             } catch (RuntimeException e) {
                 // The thread goes on: what was not done is due again.
-                LOG.warn("the group {} could not be kept up: {}", options.group(), e.toString());
+                LOG.warn(
+                        "failed to rebalance or commit for group {}: {}",
+                        options.group(),
+                        e.toString());
                 again();
             }
         }

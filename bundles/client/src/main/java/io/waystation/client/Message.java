@@ -64,7 +64,7 @@ public final class Message {
     public Message withKey(String key) {
         if (key.isEmpty() || key.indexOf(' ') >= 0) {
             throw new IllegalArgumentException(
-                    "a key is not empty and has no space: '" + key + "'");
+                    "a key must not be empty or contain spaces: '" + key + "'");
         }
         String keys = properties.get(PropertyName.KEYS);
         return with(PropertyName.KEYS, keys == null ? key : keys + ' ' + key);
@@ -87,7 +87,7 @@ public final class Message {
      */
     public Message withDelayLevel(int level) {
         if (level < 1 || level > DELAY_LEVEL_MAX) {
-            throw new IllegalArgumentException("delay level is 1 to 18, not " + level);
+            throw new IllegalArgumentException("the delay level must be 1 to 18, not " + level);
         }
         return with(PropertyName.DELAY, Integer.toString(level));
     }
@@ -105,7 +105,8 @@ public final class Message {
      */
     public Message withProperty(String name, String value) {
         if (PropertyName.isReserved(name)) {
-            throw new IllegalArgumentException("the protocol uses the property " + name);
+            throw new IllegalArgumentException(
+                    "the property " + name + " is reserved by the protocol");
         }
         return with(name, value);
     }

@@ -144,7 +144,7 @@ final class OrderedDeliverer implements Deliverer {
 
         private void resumeAfter(Delivery delivery, @Nullable Throwable failure) {
             if (failure != null) {
-                LOG.debug("not taken as a dead letter: {}", delivery.message, failure);
+                LOG.debug("failed to dead-letter a message: {}", delivery.message, failure);
                 core.later(this::unsuspend, options.redeliverMs());
                 return;
             }

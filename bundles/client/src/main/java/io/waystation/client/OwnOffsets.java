@@ -96,7 +96,7 @@ final class OwnOffsets {
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             changed = true;
-            LOG.warn("offsets are not kept in {}: {}", file, e.toString());
+            LOG.warn("failed to save offsets to {}: {}", file, e.toString());
         }
     }
 }

@@ -96,7 +96,7 @@ final class PendingSend {
             return new WaystationException(
                     Failure.UNCERTAIN,
                     code,
-                    "perhaps not stored, after " + attempts + " attempt(s): " + why,
+                    "outcome unknown after " + attempts + " attempt(s): " + why,
                     last);
         }
         // One that was never sent waited for others all the time.

@@ -53,7 +53,7 @@ public final class PopConsumer implements AutoCloseable {
 
     PopConsumer(ClientCore core, PopOptions options) {
         if (options.subscriptions().isEmpty()) {
-            throw new IllegalArgumentException("a consumer without a subscription");
+            throw new IllegalArgumentException("a consumer needs a subscription");
         }
         this.core = core;
         this.options = options;
@@ -121,7 +121,7 @@ public final class PopConsumer implements AutoCloseable {
         private final long beganNs = System.nanoTime();
         private boolean isAnswered;
         private WaystationException failure =
-                new WaystationException(Failure.UNAVAILABLE, "no broker gives messages now");
+                new WaystationException(Failure.UNAVAILABLE, "no readable broker is available");
 
         Round(int messagesMax, long deadlineNs, boolean isFirst) {
             this.messagesMax = messagesMax;

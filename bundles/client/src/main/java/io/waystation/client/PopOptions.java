@@ -59,7 +59,8 @@ public final class PopOptions {
      */
     public PopOptions startFrom(StartFrom start) {
         if (start.timeMs() >= 0) {
-            throw new IllegalArgumentException("POP begins at the earliest or the latest message");
+            throw new IllegalArgumentException(
+                    "POP can start only at the earliest or the latest message");
         }
         startFrom = start;
         return this;

@@ -92,9 +92,9 @@ public final class Producer implements AutoCloseable {
         if (send.message.bodyLength() > options.messageBytesMax()) {
             throw new WaystationException(
                     Failure.REFUSED,
-                    "a body of "
+                    "the body has "
                             + send.message.bodyLength()
-                            + " bytes; the producer's bound is "
+                            + " bytes; the producer's limit is "
                             + options.messageBytesMax());
         }
         if (send.properties.remaining() > Message.PROPERTIES_BYTES_MAX) {
@@ -122,7 +122,7 @@ public final class Producer implements AutoCloseable {
         List<MessageQueue> queues = route.permitted();
         if (queues.isEmpty()) {
             throw new WaystationException(
-                    Failure.UNAVAILABLE, "no broker takes messages for " + topic + " now");
+                    Failure.UNAVAILABLE, "no writable broker is available for " + topic);
         }
         MessageQueue queue = queues.get(Math.floorMod(key.hashCode(), queues.size()));
         return lane(queue, topic, queue, 1);
@@ -159,7 +159,7 @@ public final class Producer implements AutoCloseable {
                 Failure.OVERLOADED,
                 "the producer's buffer is full: "
                         + options.bufferBytes()
-                        + " bytes are unanswered");
+                        + " bytes are unacknowledged");
     }
 
     /** What a message takes of the buffer; one that is larger than it takes all. */

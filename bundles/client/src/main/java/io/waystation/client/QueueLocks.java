@@ -77,7 +77,7 @@ final class QueueLocks {
                                                             .locked()),
                             core.options().callTimeoutMs() + core.options().connectTimeoutMs());
         } catch (WaystationException e) {
-            LOG.debug("{} did not answer for the locks of {}", address, group, e);
+            LOG.debug("{} did not respond to the lock request of {}", address, group, e);
             return;
         }
         readers.forEach(

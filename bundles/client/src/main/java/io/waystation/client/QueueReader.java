@@ -171,7 +171,7 @@ final class QueueReader {
             }
         }
         if (result.offsetMoved()) {
-            LOG.warn("{} goes on at {}: its offset was outside", queue, next);
+            LOG.warn("{} continues at {}: its offset was out of range", queue, next);
         }
         deliverer.deliver(this, deliveries);
         if (deliveries.isEmpty() && tookNs < HELD_NS_MIN) {

@@ -185,7 +185,7 @@ public final class ReceivedMessage {
         int kind = sysFlag & SysFlag.COMPRESSION_MASK;
         if (kind != 0 && kind != ZLIB_OTHER) {
             throw new WaystationException(
-                    Failure.REFUSED, "the body of " + id() + " is compressed, and not by zlib");
+                    Failure.REFUSED, "the body of " + id() + " uses a compression other than zlib");
         }
         Inflater inflater = new Inflater();
         try {
@@ -197,7 +197,7 @@ public final class ReceivedMessage {
                 out.write(chunk, 0, length);
                 // Nothing more comes when it is cut short, or wants a dictionary that nobody has.
                 if ((length == 0 && !inflater.finished()) || out.size() > INFLATED_BYTES_MAX) {
-                    throw new DataFormatException("no whole body, or larger than any");
+                    throw new DataFormatException("the body is truncated or too large");
                 }
             }
             return out.toByteArray();

@@ -89,7 +89,7 @@ final class Sender {
         MessageQueue queue = choose(batch, route);
         String address = queue == null ? null : route.master(queue.brokerName());
         if (queue == null || address == null) {
-            String what = "no broker takes messages for " + batch.lane.topic + " now";
+            String what = "no writable broker is available for " + batch.lane.topic;
             failed(batch, null, new WaystationException(Failure.UNAVAILABLE, what));
             return;
         }

@@ -76,7 +76,7 @@ final class TransactionChecks implements AutoCloseable {
         try {
             outcome = listener.check(half);
         } catch (Exception e) {
-            LOG.warn("the outcome of {} could not be told", half, e);
+            LOG.warn("failed to report the transaction outcome of {}", half, e);
         }
         channel.sendOneWay(answer.add("commitOrRollback", outcome.wireCode()));
     }

@@ -184,7 +184,7 @@ final class BrokerWatch {
             watched.remove(replica);
             table.withdraw(route.group(), route.node(), route.term());
             LOG.warn(
-                    "Group {} on node {} is taken out of the routes: {} at {}",
+                    "Removed group {} on node {} from the routes: {} at {}",
                     route.group().value(),
                     route.node().value(),
                     finding == Finding.NOBODY_LISTENS ? "nobody listens" : "no answer",

@@ -240,7 +240,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
             }
             watch.look(isCutOff);
         } catch (RuntimeException e) {
-            LOG.warn("Routes are not exchanged for now: {}", e.toString());
+            LOG.warn("Failed to exchange routes: {}", e.toString());
         }
     }
 
@@ -346,8 +346,9 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
             cutOffTick = ticks;
             LOG.warn(
                     isNow
-                            ? "Sees {} of {} name servers: answers from what it knew last"
-                            : "Sees {} of {} name servers again",
+                            ? "Only {} of {} name servers are reachable: serving the last known"
+                                    + " routes"
+                            : "{} of {} name servers are reachable again",
                     seen,
                     membersExpected);
         }

@@ -168,8 +168,8 @@ final class ClusterNodes {
         InetAddress address = new InetSocketAddress(host, 0).getAddress();
         Check.input(
                 address != null && address.isLoopbackAddress(),
-                "Nodes that meet at %s (%s) need a secret of their own: set cluster.secret, the"
-                        + " same on each node",
+                "Nodes that connect at %s (%s) require a secret: set cluster.secret to the same"
+                        + " value on each node",
                 host,
                 setting);
     }

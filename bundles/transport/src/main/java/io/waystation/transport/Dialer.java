@@ -98,7 +98,7 @@ final class Dialer {
                         long sinceNs = System.nanoTime();
                         connecting.channel().closeFuture().addListener(end -> lost(sinceNs));
                     } else {
-                        failed("is not reached: " + done.cause().getMessage());
+                        failed("is unreachable: " + done.cause().getMessage());
                     }
                 });
     }

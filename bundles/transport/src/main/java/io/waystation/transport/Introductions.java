@@ -61,7 +61,7 @@ final class Introductions implements ChannelListener {
         List<String> told = StandardCharsets.UTF_8.decode(message).toString().lines().toList();
         List<NodeId> news = nodes.learn(told);
         if (!news.isEmpty()) {
-            LOG.info("{} tells of {}", from, news);
+            LOG.info("{} announced node {}", from, news);
             news.forEach(whenNew);
             nodes.all().forEach(this::tell);
         }

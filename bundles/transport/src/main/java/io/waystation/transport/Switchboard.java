@@ -44,7 +44,7 @@ final class Switchboard {
     void add(Link link) {
         Link older = links.get(link.peer());
         if (older != null) {
-            older.close("there is a newer one");
+            older.close("replaced by a newer connection");
         }
         links.put(link.peer(), link);
         link.start();

@@ -69,7 +69,7 @@ class HostilePeerTest {
         }
         // That nodes which do not run are called in vain is told after a while, too.
         List<String> lines = new ArrayList<>(log.with("/127.0.0.1"));
-        lines.removeIf(line -> line.contains("is not reached"));
+        lines.removeIf(line -> line.contains("is unreachable"));
         // This thread may stand still before it speaks.
         lines.removeIf(line -> line.contains("says nothing"));
         // Told again after a minute.

@@ -38,7 +38,7 @@ final class BinaryHeader {
             }
             fields(in, command.fields());
         } catch (BufferUnderflowException e) {
-            throw new FrameException("binary header is cut short");
+            throw new FrameException("binary header is truncated");
         }
         return command;
     }

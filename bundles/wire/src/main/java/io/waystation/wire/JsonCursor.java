@@ -112,7 +112,7 @@ final class JsonCursor {
                 continue;
             }
             if (b == 0) {
-                throw bad("object or array without an end");
+                throw bad("unterminated object or array");
             }
             at++;
             if (b == '{' || b == '[') {
@@ -145,7 +145,7 @@ final class JsonCursor {
             }
         }
         if (at == in.length) {
-            throw bad("string without an end");
+            throw bad("unterminated string");
         }
         at++;
         length = out - start;
@@ -154,7 +154,7 @@ final class JsonCursor {
     /** Replaces the escape that stands at the cursor; returns where the value goes on. */
     private int escape(int out) {
         if (at + 1 >= in.length) {
-            throw bad("string without an end");
+            throw bad("unterminated string");
         }
         byte kind = in[at + 1];
         at += 2;
@@ -202,7 +202,7 @@ final class JsonCursor {
 
     private int hex4() {
         if (at + 4 > in.length) {
-            throw bad("string without an end");
+            throw bad("unterminated string");
         }
         int value = 0;
         for (int end = at + 4; at < end; at++) {

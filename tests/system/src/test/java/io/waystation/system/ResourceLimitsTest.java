@@ -211,7 +211,7 @@ final class ResourceLimitsTest extends ClientTest {
                         message -> received.add(message.queue().id() + "@" + message.offset()));
         await().until(() -> received.size() == count);
         System.out.println("Consumed 256 MiB in " + Duration.ofNanos(System.nanoTime() - startNs));
-        assertFalse(log().contains("wait to be read"), server().logTail());
+        assertFalse(log().contains("of responses are unread"), server().logTail());
     }
 
     /** Without a spare file the journal only refuses sends, and the group does not stop. */

@@ -408,7 +408,8 @@ public final class GroupEngine {
                 participation.fail(e);
             }
         } catch (RuntimeException e) {
-            Refusal refusal = new Refusal(Reason.INVALID, "the broker failed on this: " + e);
+            Refusal refusal =
+                    new Refusal(Reason.INVALID, "the broker failed to execute the request: " + e);
             refused.accept(refusal);
             pipeline.abandon(refusal);
             throw e;
@@ -481,7 +482,7 @@ public final class GroupEngine {
     }
 
     private static Refusal busy() {
-        return new Refusal(Reason.BUSY, "the broker has too much to do: try again");
+        return new Refusal(Reason.BUSY, "the broker is overloaded: retry later");
     }
 
     /** What comes of taking part, on the executor. */

@@ -203,7 +203,7 @@ final class Participation {
             opened.replica().start();
             duties.follow(term);
         } catch (RuntimeException e) {
-            fail(asFailure(e, "strategy " + next.name() + " does not start"));
+            fail(asFailure(e, "strategy " + next.name() + " failed to start"));
         }
     }
 
@@ -267,12 +267,12 @@ final class Participation {
             return "this replica can follow again";
         }
         if (inSync().contains(setup.node())) {
-            return "the controller counts on what this replica has";
+            return "the replica is in the in-sync set";
         }
         if (!leaving.keepTail(term, duties.appliedIndex())) {
-            return "there is no room for what this replica alone has";
+            return "the quarantine has no room for this replica's unreplicated messages";
         }
-        leave(Role.STOPPED, new Refusal(Reason.STOPPED, "this replica is rebuilt"));
+        leave(Role.STOPPED, new Refusal(Reason.STOPPED, "this replica is being rebuilt"));
         return null;
     }
 

@@ -133,7 +133,7 @@ public final class PendingWriter {
             completion.refused(
                     new Refusal(
                             Reason.OVER,
-                            "no such message waits: it was delivered or recalled before"));
+                            "no such scheduled message: it was already delivered or recalled"));
             return;
         }
         if (due.timeMs() <= pipeline.open(END_LENGTH).storeTimeMs()) {
@@ -173,9 +173,9 @@ public final class PendingWriter {
             completion.refused(
                     new Refusal(
                             Reason.OVER,
-                            "no half message is at "
+                            "no half message at "
                                     + command.position()
-                                    + ": its transaction was ended before, or given up"));
+                                    + ": its transaction has already ended or was abandoned"));
             return;
         }
         PendingMessage.Content content = message.content();
@@ -210,11 +210,11 @@ public final class PendingWriter {
                     Reason.INVALID,
                     "the half message at "
                             + command.position()
-                            + " is not of producer group "
+                            + " does not belong to producer group "
                             + command.producerGroup());
         }
         if (pipeline.isFull()) {
-            return new Refusal(Reason.BUSY, "too many messages wait to be committed");
+            return new Refusal(Reason.BUSY, "too many uncommitted messages");
         }
         if (!command.isCommit()) {
             return null;
@@ -228,7 +228,8 @@ public final class PendingWriter {
         return isLate && !command.isAnswer()
                 ? new Refusal(
                         Reason.OVER,
-                        "the time is over in which the producer may commit without being asked")
+                        "the transaction's immunity time has expired; a transaction check will"
+                                + " resolve it")
                 : null;
     }
 

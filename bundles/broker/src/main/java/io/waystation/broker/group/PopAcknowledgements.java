@@ -28,7 +28,7 @@ final class PopAcknowledgements {
     private static final int RECEIPTS_MAX = 4_096;
 
     private static final Refusal BUSY =
-            new Refusal(Reason.BUSY, "too many acknowledgements wait to be committed");
+            new Refusal(Reason.BUSY, "too many uncommitted acknowledgements");
 
     private final Overlay overlay;
     private final BatchPipeline pipeline;

@@ -58,7 +58,7 @@ final class SendWriter {
             heldBytes += command.bytes();
             held.addLast(command);
         } else {
-            command.refused(new Refusal(Reason.BUSY, "too many messages wait to be committed"));
+            command.refused(new Refusal(Reason.BUSY, "too many uncommitted messages"));
         }
     }
 
@@ -94,7 +94,10 @@ final class SendWriter {
         // First, since making room may seal a batch and, if that fails, take back what it decided.
         BatchBuilder batch = pipeline.open((int) Math.min(command.bytes(), RECORD_BYTES_MAX));
         if (command.effect().isVoid()) {
-            command.refused(new Refusal(Reason.RECEIPT_UNKNOWN, "the message has been dealt with"));
+            command.refused(
+                    new Refusal(
+                            Reason.RECEIPT_UNKNOWN,
+                            "the message is already acknowledged or redelivered"));
             return;
         }
         OpenTopic topic = overlay.open(command.topic());
@@ -180,19 +183,21 @@ final class SendWriter {
     private @Nullable Refusal problemOf(SendCommand command, @Nullable OpenTopic topic) {
         if (disk.isFullFor(DiskGuard.Write.to(command.topic()), command.bytes())) {
             return new Refusal(
-                    Reason.DISK_FULL, "the disk is almost full: nothing more is stored for now");
+                    Reason.DISK_FULL,
+                    "the disk is almost full: writes are rejected until space is freed");
         }
         if (topic == null) {
             return unknown(command);
         }
         int length = length(command.messages(), topic);
         if (length > RECORD_BYTES_MAX) {
-            return new Refusal(Reason.TOO_LARGE, length + " bytes are too many for one request");
+            return new Refusal(
+                    Reason.TOO_LARGE, length + " bytes exceed the size limit of a request");
         }
         TopicSettings settings = topic.settings();
         if (!settings.isWritable()) {
             return new Refusal(
-                    Reason.NO_PERMISSION, "topic " + command.topic() + " may not be written to");
+                    Reason.NO_PERMISSION, "topic " + command.topic() + " is not writable");
         }
         // Producers keep their route for a while after the write queues shrink.
         int queues = Math.max(settings.writeQueues(), settings.readQueues());
@@ -220,6 +225,8 @@ final class SendWriter {
     private static Refusal unknown(SendCommand command) {
         return new Refusal(
                 Reason.TOPIC_UNKNOWN,
-                "topic " + command.topic() + " does not exist here, and is not made by this send");
+                "topic "
+                        + command.topic()
+                        + " does not exist on this broker and is not created automatically");
     }
 }

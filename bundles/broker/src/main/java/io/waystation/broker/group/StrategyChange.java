@@ -77,7 +77,7 @@ final class StrategyChange {
     }
 
     static Refusal refusal() {
-        return new Refusal(Reason.NOT_MASTER, "the group changes its replication strategy");
+        return new Refusal(Reason.NOT_MASTER, "the group is changing its replication strategy");
     }
 
     /** Does what the controller wants; harmless at any time. */

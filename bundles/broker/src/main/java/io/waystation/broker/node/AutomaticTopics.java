@@ -96,12 +96,15 @@ final class AutomaticTopics {
     private record Made(TopicRoute topic) implements Reply<TopicSettings> {
         @Override
         public void done(TopicSettings made) {
-            LOG.debug("Topic {} is in this group, too", topic.topic());
+            LOG.debug("Created topic {} in this group", topic.topic());
         }
 
         @Override
         public void refused(Refusal refusal) {
-            LOG.debug("Topic {} was not made here yet: {}", topic.topic(), refusal.text());
+            LOG.debug(
+                    "Failed to create topic {} in this group; will retry: {}",
+                    topic.topic(),
+                    refusal.text());
         }
     }
 }

@@ -150,7 +150,7 @@ public final class BrokerComponent {
             policy = ReferencePolicy.DYNAMIC,
             unbind = "unbindStrategy")
     public void bindStrategy(ReplicationStrategy strategy) {
-        LOG.info("Replication strategy {} is there", strategy.name());
+        LOG.info("Replication strategy {} is available", strategy.name());
         groups.attach(strategy);
     }
 
@@ -160,7 +160,7 @@ public final class BrokerComponent {
         boolean isStopping = context.getBundle(0).getState() == Bundle.STOPPING;
         LOG.atLevel(isStopping ? Level.INFO : Level.WARN)
                 .log(
-                        "Replication strategy {} is gone: groups that have it take no writes",
+                        "Replication strategy {} was removed: groups that use it reject writes",
                         strategy.name());
         groups.detach(strategy);
     }

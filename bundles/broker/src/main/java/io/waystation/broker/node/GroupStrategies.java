@@ -72,11 +72,11 @@ final class GroupStrategies {
         ReplicationStrategy next = there.get(name);
         if (next == null) {
             LOG.error(
-                    "Group {} has strategy {} now, which is not there: put its plugin in",
+                    "Group {} needs strategy {}, which is not installed: add its plugin",
                     group,
                     name);
         } else {
-            LOG.info("Group {} replicates by strategy {} from now on", group, name);
+            LOG.info("Group {} now uses replication strategy {}", group, name);
             takePart(next);
         }
     }

@@ -65,7 +65,7 @@ final class MastershipHandOver {
         if (Broker.await(begun.done, begun.untilNs - clock.monotonicNs())) {
             LOG.info("Group {} was handed over", engine.setup().group());
         } else {
-            LOG.warn("Group {} was not handed over: another is elected", engine.setup().group());
+            LOG.warn("Group {} was not handed over; an election follows", engine.setup().group());
         }
         asked = null;
     }

@@ -135,7 +135,7 @@ final class NodeGroups implements AutoCloseable {
     }
 
     private void ready(GroupName group, String endpoint) {
-        LOG.info("Broker answers at {}", endpoint);
+        LOG.info("Broker listening on {}", endpoint);
         synchronized (this) {
             endpoints.put(group, endpoint);
         }
@@ -193,7 +193,7 @@ final class NodeGroups implements AutoCloseable {
                 strategies.forEach(opened::attach);
             }
         }
-        LOG.info("Group {} has a replica on this node from now on", told.group());
+        LOG.info("Added a replica of group {} on this node", told.group());
     }
 
     private void leave(Placement told) {
@@ -204,8 +204,8 @@ final class NodeGroups implements AutoCloseable {
         if (leaving != null) {
             leaving.close();
             LOG.info(
-                    "Group {} has no replica on this node any more, but on {}. Its data is kept in"
-                            + " {}: delete it when nobody needs it",
+                    "Removed the replica of group {} from this node; the members are {}. Its data"
+                            + " is kept in {} until you delete it",
                     group,
                     told.members(),
                     placements.setAside(group));

@@ -22,7 +22,10 @@ public final class DelayLevels {
         List<Long> levels = new ArrayList<>();
         for (String level : text.trim().split("\\s+", -1)) {
             boolean isLevel = level.matches("[0-9]{1,6}[smhd]");
-            Check.input(isLevel, "broker.delay.levels: '%s' is not a time as 10s, 5m, 1h", level);
+            Check.input(
+                    isLevel,
+                    "broker.delay.levels: '%s' is not a duration such as 10s, 5m or 1h",
+                    level);
             long number = Long.parseLong(level.substring(0, level.length() - 1));
             levels.add(unit(level.charAt(level.length() - 1)).toMillis(number));
         }

@@ -58,7 +58,7 @@ public final class ReaderPool implements AutoCloseable {
         isClosed = true;
         try {
             if (!running.tryAcquire(RUNNING_MAX, 3, TimeUnit.SECONDS)) {
-                LOG.warn("A read goes on after the end");
+                LOG.warn("A disk read is still running after shutdown");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -114,7 +114,7 @@ final class CopyFetch {
         }
         long nowNs = clock.monotonicNs();
         if (nowNs - heardNs > (files == null ? OFFER_MAX_NS : SILENCE_MAX_NS)) {
-            fail("it does not answer");
+            fail("the request timed out");
         } else if (files == null) {
             send(new Ask(session));
         } else {
@@ -130,7 +130,7 @@ final class CopyFetch {
     /** The connection is gone: an offer that was under way does not come any more. */
     void disconnected(NodeId node) {
         if (state == State.UNDER_WAY && files == null && node.equals(from)) {
-            fail("the connection is gone");
+            fail("the connection was lost");
         }
     }
 
@@ -150,7 +150,7 @@ final class CopyFetch {
         StoreFile file = offered.get(place.file);
         int length = piece.bytes().remaining();
         if (length != Math.min(CopyMessage.PIECE_BYTES, file.length() - place.offset)) {
-            fail("a piece of " + length + " bytes came for " + file.path());
+            fail("unexpected chunk of " + length + " bytes for " + file.path());
             return;
         }
         into.write(file, place.offset, piece.bytes());

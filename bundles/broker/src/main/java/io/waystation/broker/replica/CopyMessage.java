@@ -126,7 +126,7 @@ sealed interface CopyMessage {
         Check.input(length >= HEADER_LENGTH, "a message of %s bytes", in.remaining());
         Check.input(
                 crc(in.slice(in.position(), length)) == in.getInt(in.position() + length),
-                "a damaged message about a copy");
+                "corrupt snapshot message");
         ByteBuffer body = in.slice(in.position(), length);
         int version = body.get();
         Check.input(version == VERSION, "a message of version %s", version);
@@ -134,7 +134,7 @@ sealed interface CopyMessage {
         long session = body.getLong();
         Check.input(
                 body.remaining() >= (kind == 3 || kind == 4 ? PLACE_LENGTH : 0),
-                "a message of kind %s is cut off",
+                "a message of kind %s is truncated",
                 kind);
         return switch (kind) {
             case 0 -> new Ask(session);
@@ -157,7 +157,7 @@ sealed interface CopyMessage {
                 in.remaining());
         List<StoreFile> files = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            Check.input(in.remaining() >= entryLength, "a list of files is cut off");
+            Check.input(in.remaining() >= entryLength, "the file list is truncated");
             long length = in.getLong();
             int pathLength = in.getShort();
             Check.input(

@@ -76,10 +76,13 @@ final class CopyServer {
         }
         switch (message) {
             case Ask ask when now != null && !now.to.equals(from) ->
-                    send(from, new Refusal(ask.session(), "it gives a copy to node " + now.to));
+                    send(
+                            from,
+                            new Refusal(
+                                    ask.session(), "it is sending a snapshot to node " + now.to));
             case Ask ask -> send(from, isTheirs && now != null ? now.offer : begin(from, ask));
             case Read read when isTheirs && now != null -> give(now, read);
-            case Read read -> send(from, new Refusal(read.session(), "it has no such copy"));
+            case Read read -> send(from, new Refusal(read.session(), "it has no such snapshot"));
             case Done done when isTheirs -> close();
             default -> {}
         }
@@ -88,7 +91,7 @@ final class CopyServer {
     void tick() {
         Session now = session;
         if (now != null && clock.monotonicNs() - heardNs > SILENCE_MAX_NS) {
-            LOG.warn("Node {} has stopped reading its copy of {}", now.to, folder);
+            LOG.warn("Node {} stopped downloading the snapshot of {}", now.to, folder);
             close();
         }
     }
@@ -107,12 +110,12 @@ final class CopyServer {
             Offer offer = new Offer(ask.session(), files(snapshot));
             session = new Session(to, snapshot, offer);
             heardNs = clock.monotonicNs();
-            LOG.info("Node {} copies this store: {} files", to, offer.files().size());
+            LOG.info("Sending a snapshot to node {}: {} files", to, offer.files().size());
             return offer;
         } catch (IOException | UncheckedIOException | WaystationException e) {
-            LOG.warn("No copy of the store for node {}: {}", to, e.toString());
+            LOG.warn("Failed to create a snapshot for node {}: {}", to, e.toString());
             close();
-            return new Refusal(ask.session(), "it cannot make a copy: " + e.getMessage());
+            return new Refusal(ask.session(), "it failed to create a snapshot: " + e.getMessage());
         }
     }
 
@@ -146,8 +149,8 @@ final class CopyServer {
             }
             send(now.to, new Piece(read.session(), read.file(), read.offset(), bytes.flip()));
         } catch (IOException e) {
-            LOG.warn("The copy for node {} cannot be read", now.to, e);
-            send(now.to, new Refusal(read.session(), "it cannot read the copy: " + e));
+            LOG.warn("Failed to read the snapshot for node {}", now.to, e);
+            send(now.to, new Refusal(read.session(), "it failed to read the snapshot: " + e));
             close();
         }
     }
@@ -166,7 +169,7 @@ final class CopyServer {
                 Files.deleteIfExists(path);
             }
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("Copies in {} are not removed; the next start tries again", folder, e);
+            LOG.warn("Failed to delete snapshots in {}; will retry at the next start", folder, e);
         }
     }
 }

@@ -72,11 +72,11 @@ final class IncomingStore {
         long room = Files.getFileStore(folder).getUsableSpace() - ROOM_LEFT_BYTES;
         if (bytes > room) {
             throw new IOException(
-                    "the copy takes "
+                    "the snapshot needs "
                             + bytes
-                            + " bytes beside the store that is there, and the disk has room for "
+                            + " bytes in addition to the current store, but only "
                             + Math.max(0, room)
-                            + ": make room on it");
+                            + " are free: free some disk space");
         }
         for (StoreFile file : files) {
             Path path = path(file);
@@ -100,7 +100,7 @@ final class IncomingStore {
     private Path path(StoreFile file) throws IOException {
         Path path = data.resolve(file.path()).normalize();
         if (!path.startsWith(data) || path.equals(data)) {
-            throw new IOException("a file of a store cannot be " + file.path());
+            throw new IOException("invalid store file name " + file.path());
         }
         return path;
     }

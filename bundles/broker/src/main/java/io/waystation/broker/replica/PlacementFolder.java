@@ -76,7 +76,7 @@ public final class PlacementFolder {
                     return aside;
                 }
             }
-            throw new IOException("there are " + NUMBER_MAX + " such folders");
+            throw new IOException("there are already " + NUMBER_MAX + " such directories");
         } catch (IOException e) {
             throw failed(data, e);
         }

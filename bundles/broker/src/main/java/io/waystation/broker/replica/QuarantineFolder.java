@@ -88,7 +88,7 @@ public final class QuarantineFolder implements Quarantine {
         if (used + bytes > bytesMax) {
             throw refused(
                     name,
-                    "it takes "
+                    "it needs "
                             + bytes
                             + " bytes, and "
                             + used
@@ -98,8 +98,8 @@ public final class QuarantineFolder implements Quarantine {
         }
         DurableFiles.replace(path, file -> QuarantinedTail.write(file, header, tail));
         LOG.warn(
-                "The log had {} frames that the new master in term {} does not have: they are kept"
-                        + " in {} and cut off",
+                "Truncating {} frames that the master of term {} does not have; they are"
+                        + " quarantined in {}",
                 header.frames(),
                 header.term(),
                 path);
@@ -127,8 +127,8 @@ public final class QuarantineFolder implements Quarantine {
         if (!name.equals(refusedName)) {
             refusedName = name;
             LOG.error(
-                    "{}. This replica cannot follow its master before there is: export what is"
-                            + " there and delete it, or raise broker.quarantine.bytesMax",
+                    "{}. This replica cannot follow its master until you export and remove"
+                            + " quarantined messages, or raise broker.quarantine.bytesMax",
                     message);
         }
         return new WaystationException(Category.RETRY, message);

@@ -58,7 +58,7 @@ public final class ReplicaFolder {
         try {
             DurableFiles.replace(folder.resolve(STOPPED), file -> {});
         } catch (IOException e) {
-            throw failed("the mark of a clean stop", e);
+            throw failed("the clean-shutdown marker", e);
         }
     }
 

@@ -88,7 +88,7 @@ public final class StoreCopies implements AutoCloseable {
         executor.execute(
                 () -> {
                     if (fetch == null && environment.clock().monotonicNs() - tryFromNs >= 0) {
-                        LOG.info("Group {} is to be rebuilt here from node {}", group, from);
+                        LOG.info("Rebuilding the replica of group {} from node {}", group, from);
                         whenWhole = whole;
                         fetch =
                                 new CopyFetch(
@@ -158,14 +158,18 @@ public final class StoreCopies implements AutoCloseable {
             giveUp(current.failure());
         } else if (current.state() == State.WHOLE && waiting != null) {
             whenWhole = null;
-            LOG.info("Group {}: the copy from node {} is whole", group, current.from());
+            LOG.info("Group {}: the snapshot from node {} is complete", group, current.from());
             waiting.run();
         }
     }
 
     private void giveUp(String why) {
         if (fetch != null) {
-            LOG.warn("Group {}: no copy from node {}: {}", group, fetch.from(), why);
+            LOG.warn(
+                    "Group {}: failed to download a snapshot from node {}: {}",
+                    group,
+                    fetch.from(),
+                    why);
             fetch = null;
             tryFromNs = environment.clock().monotonicNs() + TRY_AGAIN_NS;
             incoming.discard();

@@ -49,7 +49,8 @@ final class SingleReplica implements Replica {
     @Override
     public void receive(NodeId from, ByteBuffer message) {
         throw new WaystationException(
-                Category.ERROR, "Node " + from + " replicates a group that has one replica: this");
+                Category.ERROR,
+                "Node " + from + " sent a replication message to a standalone group");
     }
 
     @Override

@@ -105,7 +105,7 @@ class CopyTest {
         fetch.receive(THERE, decode(toFetch.remove()));
         passUntil(CopyFetch.SILENCE_MAX_NS);
         assertEquals(State.FAILED, fetch.state());
-        assertEquals("it does not answer", fetch.failure());
+        assertEquals("the request timed out", fetch.failure());
     }
 
     @Test
@@ -120,7 +120,7 @@ class CopyTest {
     void saysWhenThereIsNoRoom() {
         fetch.receive(THERE, new Offer(11, List.of(new StoreFile("a", Long.MAX_VALUE))));
         assertEquals(State.FAILED, fetch.state());
-        assertTrue(fetch.failure().contains("make room"), fetch.failure());
+        assertTrue(fetch.failure().contains("free some disk space"), fetch.failure());
     }
 
     @Test

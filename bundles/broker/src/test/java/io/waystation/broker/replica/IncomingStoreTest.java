@@ -105,7 +105,7 @@ class IncomingStoreTest {
                         () ->
                                 new IncomingStore(folder)
                                         .begin(List.of(new StoreFile("a", Long.MAX_VALUE))));
-        assertTrue(refused.toString().contains("make room"), refused.toString());
+        assertTrue(refused.toString().contains("free some disk space"), refused.toString());
     }
 
     @Test

@@ -305,7 +305,7 @@ final class ControllerDatabase implements AutoCloseable {
         try (Statement statement = connection.createStatement()) {
             statement.execute("CHECKPOINT SYNC");
         } catch (SQLException e) {
-            throw failed("cannot be forced to the device", e);
+            throw failed("cannot be fsynced", e);
         }
     }
 

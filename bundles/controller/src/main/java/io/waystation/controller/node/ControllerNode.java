@@ -106,7 +106,7 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
         try {
             message = MessageCodec.decode(bytes);
         } catch (WaystationException e) {
-            LOG.warn("A message from node {} is not understood: {}", from, e.getMessage());
+            LOG.warn("Failed to decode a message from node {}: {}", from, e.getMessage());
             return;
         }
         take(from, message);

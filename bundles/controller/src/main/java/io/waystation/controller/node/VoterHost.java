@@ -150,7 +150,7 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
                         CommandCodec.encode(command),
                         (index, failure) -> {
                             if (failure != null) {
-                                LOG.debug("{} comes to nothing", command, failure);
+                                LOG.debug("{} was not applied", command, failure);
                             }
                         });
     }

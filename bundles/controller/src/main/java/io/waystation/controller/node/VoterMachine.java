@@ -116,14 +116,14 @@ final class VoterMachine implements RaftStateMachine {
 
     @Override
     public void leaderStarted(long term) {
-        LOG.info("Leads the controller in term {}", term);
+        LOG.info("Controller leader in term {}", term);
         isLeading = true;
         changed.run();
     }
 
     @Override
     public void leaderStopped() {
-        LOG.info("Leads the controller no longer");
+        LOG.info("No longer controller leader");
         isLeading = false;
         changed.run();
     }

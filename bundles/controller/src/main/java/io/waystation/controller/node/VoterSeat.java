@@ -166,7 +166,7 @@ final class VoterSeat implements AutoCloseable {
             LOG.info("This node becomes a voter of the controller, as member {}", known);
             take(known);
         } else if (here != null && dismissals >= DISMISSALS_MIN) {
-            LOG.info("This node is no voter of the controller any more");
+            LOG.info("This node is no longer a voter of the controller");
             voter = null;
             here.close();
         }

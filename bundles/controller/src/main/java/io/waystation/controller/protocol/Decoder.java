@@ -36,7 +36,7 @@ final class Decoder {
         T result = decoder.checked(read);
         Check.input(
                 !decoder.bytes.hasRemaining(),
-                "%s bytes too many for the controller",
+                "%s trailing bytes in a controller message",
                 decoder.bytes.remaining());
         return result;
     }
@@ -46,9 +46,7 @@ final class Decoder {
             return read.apply(this);
         } catch (BufferUnderflowException e) {
             throw new WaystationException(
-                    WaystationException.Category.ERROR,
-                    "Bytes for the controller end too early",
-                    e);
+                    WaystationException.Category.ERROR, "A controller message is truncated", e);
         }
     }
 

@@ -91,7 +91,7 @@ final class Inquiries implements MastershipAdmin {
         }
         if (tries == 0) {
             open.remove(number);
-            asked.result.completeExceptionally(retry("No voter of the controller leads"));
+            asked.result.completeExceptionally(retry("The controller has no leader"));
             return;
         }
         voters.get().forEach(voter -> ports.send(voter, new Inquiry(number)));
@@ -173,7 +173,7 @@ final class Inquiries implements MastershipAdmin {
                                 elected(now, permit, result);
                             } else if (tries == 0) {
                                 result.completeExceptionally(
-                                        retry("Nobody was elected in group " + permit.group()));
+                                        retry("No master was elected in group " + permit.group()));
                             } else {
                                 voters.get()
                                         .forEach(
@@ -196,9 +196,9 @@ final class Inquiries implements MastershipAdmin {
             result.completeExceptionally(
                     new WaystationException(
                             Category.ERROR,
-                            "Something else was decided about group "
+                            "The state of group "
                                     + permit.group()
-                                    + " meanwhile: look again"));
+                                    + " has changed: preview the election again"));
         }
     }
 
@@ -251,7 +251,7 @@ final class Inquiries implements MastershipAdmin {
 
     private void post(CompletableFuture<?> result, Runnable task) {
         if (!executor.execute(task)) {
-            result.completeExceptionally(retry("This node is stopping, or has too much to do"));
+            result.completeExceptionally(retry("This node is stopping or overloaded"));
         }
     }
 

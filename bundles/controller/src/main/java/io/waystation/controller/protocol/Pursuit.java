@@ -75,8 +75,8 @@ final class Pursuit<T> {
                                 result.completeExceptionally(
                                         new WaystationException(
                                                 Category.RETRY,
-                                                "The change was not confirmed in time; it may"
-                                                        + " still be carried out: look again"));
+                                                "The change timed out and may still be applied:"
+                                                        + " check before you retry"));
                             } else {
                                 node.executor().schedule(AGAIN_NS, this::ask);
                             }

@@ -126,7 +126,7 @@ final class Machine extends StateMachineAdapter {
             }
             done.run(Status.OK());
         } catch (IOException | RuntimeException failed) {
-            log.error("Raft group {}: no snapshot could be made", group, failed);
+            log.error("Raft group {}: failed to create a snapshot", group, failed);
             done.run(new Status(RaftError.EIO, "%s", failed.toString()));
         }
     }

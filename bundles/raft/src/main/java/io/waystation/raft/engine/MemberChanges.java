@@ -49,7 +49,7 @@ final class MemberChanges {
             return;
         }
         RaftMembers now = known();
-        log.info("Raft group {}: from members {} to {}", node.getGroupId(), now, wanted);
+        log.info("Raft group {}: changing members from {} to {}", node.getGroupId(), now, wanted);
         RaftMembers first = wanted;
         for (RaftMember learner : now.learners()) {
             first = wanted.voters().contains(learner) ? first.without(learner) : first;
@@ -72,14 +72,15 @@ final class MemberChanges {
         try {
             node.apply(new Task(LogEntry.EMPTY_DATA, status -> {}));
         } catch (IllegalStateException closing) {
-            log.debug("Raft group {}: closes while it changes", node.getGroupId(), closing);
+            log.debug(
+                    "Raft group {}: closed during a membership change", node.getGroupId(), closing);
         }
     }
 
     private void ended(Status status) {
         if (!status.isOk()) {
             log.info(
-                    "Raft group {}: its members stay as they are: {}",
+                    "Raft group {}: membership change failed: {}",
                     node.getGroupId(),
                     status.getErrorMsg());
         }

@@ -34,7 +34,7 @@ final class Proposal implements Closure {
     @Override
     public void run(Status status) {
         if (isDone.compareAndSet(false, true)) {
-            String why = "This node leads no longer; what was proposed may still commit: ";
+            String why = "This node is no longer the leader; the proposal may still commit: ";
             tell(listener, 0, new WaystationException(Category.RETRY, why + status.getErrorMsg()));
         }
     }

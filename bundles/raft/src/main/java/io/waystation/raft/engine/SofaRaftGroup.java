@@ -81,10 +81,10 @@ final class SofaRaftGroup implements RaftGroup {
             String why = "A command has " + command.remaining() + " bytes";
             Proposal.refuse(done, Category.ERROR, why);
         } else if (!machine.isLeading()) {
-            Proposal.refuse(done, Category.RETRY, "This node does not lead");
+            Proposal.refuse(done, Category.RETRY, "This node is not the leader");
         } else if (underWay.incrementAndGet() > SofaMember.PROPOSALS_MAX) {
             underWay.decrementAndGet();
-            String why = SofaMember.PROPOSALS_MAX + " commands are under way";
+            String why = SofaMember.PROPOSALS_MAX + " commands are in flight";
             Proposal.refuse(done, Category.RETRY, why);
         } else {
             member.apply(

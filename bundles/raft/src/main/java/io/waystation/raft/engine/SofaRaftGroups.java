@@ -110,7 +110,7 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
             Files.createDirectories(folder);
         } catch (IOException failed) {
             throw new WaystationException(
-                    Category.ERROR, "Folder " + folder + " cannot be made", failed);
+                    Category.ERROR, "Cannot create the directory " + folder, failed);
         }
     }
 }

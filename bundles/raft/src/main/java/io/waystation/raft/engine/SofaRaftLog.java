@@ -139,10 +139,10 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
         synchronized (this) {
             if (term != leadingTerm || !isLeadingTold || !listener.isUpToDate()) {
                 throw new WaystationException(
-                        Category.RETRY, "This node does not lead in term " + term);
+                        Category.RETRY, "This node is not the leader in term " + term);
             }
             if (underWay == SofaMember.PROPOSALS_MAX) {
-                throw new WaystationException(Category.RETRY, underWay + " records are under way");
+                throw new WaystationException(Category.RETRY, underWay + " records are in flight");
             }
             underWay++;
         }

@@ -83,7 +83,7 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
         }
 
         String lateness() {
-            return "Node " + to + " did not answer in " + timeoutMs + " ms";
+            return "Node " + to + " did not respond in " + timeoutMs + " ms";
         }
     }
 
@@ -168,14 +168,15 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
     void call(NodeId to, Message request, InvokeCallback callback, long timeoutMs)
             throws RemotingException {
         if (calls.size() >= CALLS_MAX) {
-            throw new RemotingException(CALLS_MAX + " calls wait for a response already");
+            throw new RemotingException(CALLS_MAX + " requests are already in flight");
         }
         long number = lastNumber.incrementAndGet();
         calls.put(number, new Call(to, callback, System.nanoTime(), timeoutMs));
         Message sent = trimmed.replace(number, request, calls::containsKey);
         boolean isLost = isClosed || (sent != null && !send(to, new Envelope(false, number, sent)));
         if (isLost && calls.remove(number) != null) {
-            throw new RemotingException("Node " + to + " takes nothing now");
+            throw new RemotingException(
+                    "Node " + to + " is disconnected or its send buffer is full");
         }
     }
 
@@ -188,7 +189,7 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
                         }
                     });
         } catch (RuntimeException e) {
-            log.error("Calls that have had their time go on", e);
+            log.error("Failed to time out pending requests", e);
         }
     }
 
@@ -202,7 +203,7 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
         try {
             (executor == null ? workers : executor).execute(complete);
         } catch (RejectedExecutionException closing) {
-            log.debug("The end of a call to {} is told to nobody: {}", call.to(), closing);
+            log.debug("Failed to complete a request to {}: {}", call.to(), closing);
         }
     }
 
@@ -237,7 +238,7 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
             workers.execute(news);
         } catch (RejectedExecutionException overloaded) {
             // Leaders and followers look for each other by themselves, too.
-            log.debug("A change of connections is told to nobody: {}", overloaded.toString());
+            log.debug("Failed to report a connection change: {}", overloaded.toString());
         }
     }
 

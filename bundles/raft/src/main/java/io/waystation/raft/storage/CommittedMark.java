@@ -87,7 +87,7 @@ public final class CommittedMark implements SnapshotStorage {
             // Learners: as when a log is opened.
             write(mark.toBuilder().clearLearners().clearOldLearners().build());
         } catch (WaystationException failed) {
-            log.warn("What is committed cannot be marked: {}", failed.getMessage());
+            log.warn("Failed to save the commit index: {}", failed.getMessage());
         }
     }
 
@@ -104,7 +104,7 @@ public final class CommittedMark implements SnapshotStorage {
             return mark == null || mark.getLastIncludedIndex() == 0 ? null : mark;
         } catch (InvalidProtocolBufferException damaged) {
             throw new WaystationException(
-                    Category.FATAL, "The mark of what is committed is damaged", damaged);
+                    Category.FATAL, "The saved commit index is damaged", damaged);
         }
     }
 

@@ -90,7 +90,7 @@ public final class LogMetaVotes implements RaftMetaStorage {
                     new RaftException(
                             ErrorType.ERROR_TYPE_META,
                             RaftError.EIO,
-                            "Term and vote cannot be kept: %s",
+                            "Failed to persist term and vote: %s",
                             cause.getMessage()));
         }
     }

@@ -25,7 +25,7 @@ public sealed interface PanelPart {
             for (List<String> row : rows) {
                 Check.input(
                         row.size() == header.size(),
-                        "A row of %s texts in a table of %s columns",
+                        "A row has %s cells in a table of %s columns",
                         row.size(),
                         header.size());
             }

@@ -42,8 +42,8 @@ public record GroupOptions(int minInSync, BelowMinimum belowMinimum, int inSyncL
     }
 
     public GroupOptions {
-        Check.input(minInSync >= 1, "minInSync is %s: at least 1", minInSync);
-        Check.input(inSyncLagMs >= 1, "inSyncLagMs is %s: at least 1", inSyncLagMs);
+        Check.input(minInSync >= 1, "minInSync is %s: must be at least 1", minInSync);
+        Check.input(inSyncLagMs >= 1, "inSyncLagMs is %s: must be at least 1", inSyncLagMs);
     }
 
     /** By name, as settings and the configuration document write them. */

@@ -134,7 +134,7 @@ final class Flusher implements Runnable {
             if (generation != null) {
                 flush(generation);
                 if (isDiskFull) {
-                    log.info("{}: there is space again", this);
+                    log.info("{}: disk space is available again", this);
                 }
                 isDiskFull = false;
             }
@@ -144,7 +144,7 @@ final class Flusher implements Runnable {
                 noteFailure(failed);
                 return false;
             }
-            log.error("{} cannot go on", this, failed);
+            log.error("{} stopped after a fatal error", this, failed);
             broken =
                     new WaystationException(
                             Category.FATAL, "The store can no longer be written", failed);
@@ -157,9 +157,9 @@ final class Flusher implements Runnable {
     private void noteFailure(RuntimeException failed) {
         boolean isFull = Failures.isDiskFull(failed, upkeep.folder());
         if (isFull && !isDiskFull) {
-            log.warn("{}: no space left; appends go on while the journal has room", this);
+            log.warn("{}: no space left; appends continue while the journal has room", this);
         } else if (!isFull) {
-            log.error("{}: cannot be written, will be tried again", this, failed);
+            log.error("{}: write failed; will retry", this, failed);
         }
         isDiskFull = isFull;
         if (Failures.mustReopen(failed)) {

@@ -236,7 +236,7 @@ final class LmdbGroupStore implements GroupStore {
             sources.journal().force();
         } catch (WaystationException failed) {
             // The journal is broken: the next append says so to its caller.
-            log.error("Store in {}: the journal could not be forced", folder, failed);
+            log.error("Store in {}: failed to fsync the journal", folder, failed);
         }
     }
 
@@ -356,7 +356,7 @@ final class LmdbGroupStore implements GroupStore {
             Path target, BackupBase base, BackupOrigin origin, BackupProgress progress) {
         BackupWriter.checkEmpty(target);
         if (!isBackedUp.compareAndSet(false, true)) {
-            throw new WaystationException(Category.RETRY, "A backup of this group is under way");
+            throw new WaystationException(Category.RETRY, "A backup of this group is in progress");
         }
         Path copied = folder.resolve(BACKUP);
         try {
@@ -400,7 +400,10 @@ final class LmdbGroupStore implements GroupStore {
         flusher.stop();
         join();
         if (!flusher.flushAll()) {
-            log.warn("Store in {}: closed with a part in the journal only", folder);
+            log.warn(
+                    "Store in {}: closed before the journal was flushed to LMDB; the next start"
+                            + " replays it",
+                    folder);
         }
         upkeepExecutor.shutdown();
         journalExecutor.shutdown();
@@ -427,7 +430,7 @@ final class LmdbGroupStore implements GroupStore {
     private static void awaitEnd(ScheduledThreadPoolExecutor executor) {
         try {
             if (!executor.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS)) {
-                log.warn("A store is closed while {} still works", executor);
+                log.warn("Closing a store while {} is still running", executor);
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();

@@ -81,7 +81,7 @@ final class Upkeep {
             Future<?> unused =
                     executor.schedule(() -> runLogged(task), delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
-            log.debug("{}: left to the next start", folder);
+            log.debug("{}: postponed to the next start", folder);
         }
     }
 
@@ -89,7 +89,7 @@ final class Upkeep {
         try {
             task.run();
         } catch (RuntimeException failed) {
-            log.error("Upkeep of a store failed", failed);
+            log.error("Segment maintenance failed", failed);
         }
     }
 }

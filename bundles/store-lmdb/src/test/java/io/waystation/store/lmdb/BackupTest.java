@@ -164,7 +164,7 @@ final class BackupTest {
         assertTrue(refusal(backup).contains(state + " is missing"));
         Files.move(folder.resolve("moved"), state);
         Files.delete(backup.resolve("manifest"));
-        assertTrue(refusal(folder.resolve("backup")).contains("no whole backup"));
+        assertTrue(refusal(folder.resolve("backup")).contains("no complete backup"));
     }
 
     private static String refusal(Path backup) {

@@ -197,7 +197,8 @@ final class DamageTest {
         Files.write(data, Arrays.copyOf(Files.readAllBytes(data), 300_000));
         try (LmdbGroupStore store = LmdbGroupStore.open(name, group, small)) {
             WaystationException refused = refuses(() -> Reads.queue(store, QUEUE, 0));
-            assertTrue(String.valueOf(refused.getMessage()).contains(data + " is damaged: cut"));
+            assertTrue(
+                    String.valueOf(refused.getMessage()).contains(data + " is damaged: truncated"));
             Feed feed = new Feed(store);
             long later = feed.message(QUEUE, "later");
             feed.commit();

@@ -35,7 +35,7 @@ final class JsonReader {
         Object value = reader.value();
         reader.skipSpace();
         if (reader.at < reader.in.length()) {
-            throw reader.bad("more text behind the end");
+            throw reader.bad("trailing text");
         }
         if (!(value instanceof JsonObject)) {
             throw new BodyException("not a JSON object");
@@ -183,7 +183,7 @@ final class JsonReader {
             }
             return Double.valueOf(word);
         } catch (NumberFormatException e) {
-            throw bad("neither a number nor a word");
+            throw bad("invalid number or literal");
         }
     }
 
@@ -202,7 +202,7 @@ final class JsonReader {
             text.append(c == '\\' ? escaped() : c);
         }
         if (at == in.length()) {
-            throw bad("string without an end");
+            throw bad("unterminated string");
         }
         at++;
         return text.toString();

@@ -59,7 +59,7 @@ public final class SubscriptionData {
                 }
             }
             if (tags.isEmpty() || tags.size() > TAGS_MAX) {
-                throw new BodyException("a tag expression has 1 to " + TAGS_MAX + " tags");
+                throw new BodyException("a tag expression must have 1 to " + TAGS_MAX + " tags");
             }
         }
         String kept = expression.isEmpty() ? ALL : expression;

@@ -39,7 +39,7 @@ public final class BatchBody {
         start = next;
         int size = left < BYTES_MIN ? -1 : in.getInt(start);
         if (size < BYTES_MIN || size > left) {
-            throw new MessageFormatException("batch: a message is cut short at byte " + start);
+            throw new MessageFormatException("batch: a message is truncated at byte " + start);
         }
         bodyLength = in.getInt(start + BODY_LENGTH);
         if (bodyLength < 0 || bodyLength > size - BYTES_MIN) {

@@ -83,7 +83,7 @@ public final class StoredMessage {
     /** Reads a length field and checks that it and what it counts end before {@code end}. */
     private int length(int at, int width, int end, String what) {
         if (at + width > end) {
-            throw bad("cut short before length of " + what, totalSize);
+            throw bad("truncated before the length of " + what, totalSize);
         }
         int length =
                 width == Integer.BYTES

@@ -180,7 +180,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
                     e,
                     stack.length == 0 ? "?" : stack[0]);
         }
-        LOG.debug("the failure in full", e);
+        LOG.debug("stack trace of the failure", e);
     }
 
     private static String remark(String text) {
@@ -208,7 +208,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException) {
-            LOG.debug("connection from {} broke: {}", remoteAddress(), cause.toString());
+            LOG.debug("connection from {} failed: {}", remoteAddress(), cause.toString());
             end();
         } else {
             reject(String.valueOf(cause));
@@ -357,7 +357,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         if (channel.isOpen()
                 && !channel.isWritable()
                 && channel.bytesBeforeWritable() > options.writeLimitBytes()) {
-            reject("more than " + options.writeLimitBytes() + " bytes wait to be read by it");
+            reject("more than " + options.writeLimitBytes() + " bytes of responses are unread");
         }
     }
 

@@ -23,7 +23,8 @@ final class LogLimiter {
             long left = suppressed;
             suppressed = 0;
             if (left > 0) {
-                LOG.warn("{} more lines about bad requests or connections were left out", left);
+                LOG.warn(
+                        "Suppressed {} more log lines about invalid requests or connections", left);
             }
         }
         if (lines == LINES_MAX) {

@@ -102,7 +102,7 @@ final class PendingCalls {
             } else {
                 each.remove();
                 unreserve();
-                call.fail(CallException.Reason.TIMEOUT, "no response in time");
+                call.fail(CallException.Reason.TIMEOUT, "the request timed out");
             }
         }
         if (!calls.isEmpty() && timer == null) {

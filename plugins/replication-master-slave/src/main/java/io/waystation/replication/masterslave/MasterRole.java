@@ -462,6 +462,6 @@ final class MasterRole implements Role {
     }
 
     private static String noLease() {
-        return "the controller does not confirm this master";
+        return "the master has no valid lease from the controller";
     }
 }

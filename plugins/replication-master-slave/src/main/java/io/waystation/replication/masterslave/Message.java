@@ -143,7 +143,7 @@ sealed interface Message {
                             throw new WaystationException(
                                     Category.ERROR, "A message of kind " + kind);
                 };
-        Check.input(in.remaining() >= rest, "a message of kind %s is cut off", kind);
+        Check.input(in.remaining() >= rest, "a message of kind %s is truncated", kind);
         return switch (kind) {
             case 0 -> new Invite(term, session);
             case 1 -> new Hello(term, session, in.getLong(), in.getLong(), term(in));
@@ -166,7 +166,7 @@ sealed interface Message {
                 in.remaining());
         List<LogFrame> frames = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            Check.input(in.remaining() >= FRAME_HEADER_LENGTH, "a frame is cut off");
+            Check.input(in.remaining() >= FRAME_HEADER_LENGTH, "a frame is truncated");
             Term of = term(in);
             FrameKind kind = frameKind(in.get());
             int length = in.getInt();

@@ -186,11 +186,10 @@ final class SlaveRole implements Role {
                     Category.FATAL,
                     "The log of node "
                             + master
-                            + " parts from this one at frame "
+                            + " diverges from this replica's committed log at frame "
                             + index
-                            + ", behind which this one has what was committed. Its data is of"
-                            + " another group or time: keep a copy of it and empty the folder,"
-                            + " then this replica is rebuilt");
+                            + ". This replica's data is from another group or time: move its"
+                            + " directory aside, and it will be rebuilt");
         }
         state = State.OVERRULED;
         context.listener().onRebuild(master);

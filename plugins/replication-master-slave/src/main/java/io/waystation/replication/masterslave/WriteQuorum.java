@@ -20,10 +20,7 @@ record WriteQuorum(GroupOptions options, ZonePolicy zones) {
     /** Returns why writes are refused with this in-sync set, or null if they are accepted. */
     @Nullable String refusal(Set<NodeId> inSync) {
         if (options.belowMinimum() == BelowMinimum.REFUSE && inSync.size() < options.minInSync()) {
-            return "of the replicas "
-                    + inSync.size()
-                    + " are in sync, and writes need "
-                    + options.minInSync();
+            return "in-sync replicas: " + inSync.size() + "; writes need " + options.minInSync();
         }
         return zones.refuses(inSync) ? zones.refusal() : null;
     }

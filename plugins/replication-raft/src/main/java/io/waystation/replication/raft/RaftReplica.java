@@ -127,7 +127,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     public void propose(Term inTerm, BatchRecord record) {
         RaftLog open = log;
         if (open == null) {
-            throw new WaystationException(Category.RETRY, "The replica takes no part");
+            throw new WaystationException(Category.RETRY, "The replica is not active");
         }
         zones.checkWritable();
         open.propose(inTerm.value(), record);

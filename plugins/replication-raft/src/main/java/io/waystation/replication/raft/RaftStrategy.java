@@ -40,8 +40,8 @@ public final class RaftStrategy implements ReplicationStrategy {
         if (!context.forcesToDevice()) {
             throw new WaystationException(
                     Category.ERROR,
-                    "broker.strategy=raft wants store.flush=sync: what a majority was told to be"
-                            + " durable must survive a power cut");
+                    "broker.strategy=raft requires store.flush=sync, because a majority's"
+                            + " acknowledgement must survive a power failure");
         }
         return new RaftReplica(context, logs);
     }

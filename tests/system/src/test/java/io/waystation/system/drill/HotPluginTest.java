@@ -61,8 +61,8 @@ final class HotPluginTest {
                     "plugin.replacements", Boolean.getBoolean("waystation.full") ? 3 : 1);
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String REMOVED = "T-plugin-removed";
-    private static final String COMES = "Replication strategy sync is there";
-    private static final String GOES = "Replication strategy sync is gone";
+    private static final String COMES = "Replication strategy sync is available";
+    private static final String GOES = "Replication strategy sync was removed";
     private static final String ITS_CLASS = "io.waystation.replication.masterslave.SyncStrategy";
     private static final String STORE = "waystation-store-lmdb";
     private static final String NAME_SERVER = "waystation-nameserver";

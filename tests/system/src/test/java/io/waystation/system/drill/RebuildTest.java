@@ -86,7 +86,7 @@ final class RebuildTest {
             try (Sending sending = new Sending(client, 0, PAUSE_MS)) {
                 sending.awaitMore();
                 cluster.restart(lost, LIMIT);
-                awaitTrue(() -> isLogged(lost, "is to be rebuilt here from node"));
+                awaitTrue(() -> isLogged(lost, "Rebuilding the replica of group"));
                 cluster.awaitInSync(LIMIT);
                 sending.awaitMore();
                 cluster.kill(nodes.master());

@@ -45,8 +45,8 @@ final class SamplePluginTest {
     private static final int SEND_V2 = 310;
     private static final int BUSY = 2;
     private static final int NOT_AVAILABLE = 14;
-    private static final String COMES = "Replication strategy hold is there";
-    private static final String GOES = "Replication strategy hold is gone";
+    private static final String COMES = "Replication strategy hold is available";
+    private static final String GOES = "Replication strategy hold was removed";
 
     private final Path home = ServerKind.WAYSTATION.emptyFolder();
     private final Path jar = home.resolve("plugins/sample.jar");

@@ -146,7 +146,7 @@ public final class MemberProcessor {
                         && call.reason() == CallException.Reason.TIMEOUT;
         return request.response(
                 isLate ? ResponseCode.CONSUME_MSG_TIMEOUT : ResponseCode.SYSTEM_ERROR,
-                "consumer " + member.clientId() + " does not answer: " + failure.getMessage());
+                "consumer " + member.clientId() + " did not respond: " + failure.getMessage());
     }
 
     /** Where each member of a group is in a topic, as it says itself. */
@@ -161,7 +161,7 @@ public final class MemberProcessor {
         if (asked.isEmpty()) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
-                    "nobody of consumer group " + Names.printable(group) + " is online");
+                    "no member of consumer group " + Names.printable(group) + " is online");
         }
         Map<String, Map<MessageQueue, Long>> offsets = new ConcurrentHashMap<>();
         CompletableFuture<?>[] answers =

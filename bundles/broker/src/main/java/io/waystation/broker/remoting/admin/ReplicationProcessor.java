@@ -64,7 +64,7 @@ public final class ReplicationProcessor {
                     channel.respond(
                             request.response(
                                     ResponseCode.SERVICE_NOT_AVAILABLE,
-                                    "this broker takes no part in its group now"));
+                                    "this broker is not an active replica of its group"));
         }
     }
 

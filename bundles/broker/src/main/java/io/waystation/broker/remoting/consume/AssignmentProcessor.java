@@ -44,11 +44,12 @@ public final class AssignmentProcessor {
         boolean isPop = body.mode().equals("POP");
         if (!Names.isLegalGroup(body.consumerGroup()) || !(isPop || body.mode().equals("PULL"))) {
             throw new WireException(
-                    ResponseCode.INVALID_PARAMETER, "a legal group asks by PULL or by POP");
+                    ResponseCode.INVALID_PARAMETER,
+                    "the consumer group name must be valid, and the mode PULL or POP");
         }
         if (Names.isRetry(body.topic())) {
             throw new WireException(
-                    ResponseCode.NO_PERMISSION, "retry topics are always asked by PULL");
+                    ResponseCode.NO_PERMISSION, "retry topics always use the request mode PULL");
         }
         context.topic(body.topic());
         PopProcessor.checkNames(body.consumerGroup(), body.topic());
@@ -167,7 +168,9 @@ public final class AssignmentProcessor {
                     // The client goes on by itself, with the strategy it has.
                     throw new WireException(
                             ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                            "queues are not shared out by " + Names.printable(strategy));
+                            "allocation strategy "
+                                    + Names.printable(strategy)
+                                    + " is not supported");
         };
     }
 }

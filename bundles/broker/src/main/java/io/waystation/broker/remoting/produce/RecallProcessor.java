@@ -27,7 +27,7 @@ public final class RecallProcessor {
                 || !handle.brokerName().equals(context.group())) {
             throw new WireException(
                     ResponseCode.MESSAGE_ILLEGAL,
-                    "the recall handle is of another topic or broker group");
+                    "the recall handle belongs to another topic or broker group");
         }
         context.engine()
                 .pending()

@@ -64,7 +64,7 @@ public final class ReplyProcessor {
                                         refuse(
                                                 channel,
                                                 request,
-                                                "client " + client + " has not taken it");
+                                                "client " + client + " did not accept it");
                                     }
                                 });
     }
@@ -98,6 +98,6 @@ public final class ReplyProcessor {
         channel.respond(
                 SendResponseHeader.writeRefused(
                         request.response(
-                                ResponseCode.SYSTEM_ERROR, "no reply is passed on: " + why)));
+                                ResponseCode.SYSTEM_ERROR, "failed to deliver the reply: " + why)));
     }
 }

@@ -51,7 +51,8 @@ public final class TransactionProcessor {
         if (!isOutcome || header.tranStateTableOffset() != header.commitLogOffset()) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
-                    "not an outcome of the half message at " + header.commitLogOffset());
+                    "invalid transaction outcome for the half message at "
+                            + header.commitLogOffset());
         }
         context.engine()
                 .pending()
@@ -83,7 +84,7 @@ public final class TransactionProcessor {
         public void refused(Refusal refusal) {
             if (request.isOneWay()) {
                 LOG.info(
-                        "The end of a transaction of producer group {} is refused: {}",
+                        "Rejected the end of a transaction of producer group {}: {}",
                         Names.printable(producerGroup),
                         refusal.text());
             }

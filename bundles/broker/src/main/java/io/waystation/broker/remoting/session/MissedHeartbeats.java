@@ -58,7 +58,8 @@ public final class MissedHeartbeats {
         try {
             sessions.subscribes(member, group, ConsumerRunningInfo.decodeSubscriptions(body));
         } catch (BodyException e) {
-            LOG.warn("{} does not tell what it subscribes to: {}", member.clientId(), e.toString());
+            LOG.warn(
+                    "Failed to query the subscriptions of {}: {}", member.clientId(), e.toString());
         }
     }
 }

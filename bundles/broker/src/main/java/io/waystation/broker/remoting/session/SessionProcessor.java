@@ -41,9 +41,9 @@ public final class SessionProcessor {
         if (sessions.mayLackMembers(group)) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
-                    "after an election members of group "
+                    "waiting for the members of group "
                             + Names.printable(group)
-                            + " are still to be heard of");
+                            + " to reconnect after an election");
         }
         List<Member> members = sessions.sharers(channel, request, group);
         if (members.isEmpty()) {

@@ -165,9 +165,9 @@ public final class Backup {
                     Category.FATAL,
                     "A restore to "
                             + store
-                            + " was cut short. Nothing was changed: restore again, or rename "
+                            + " was interrupted. Nothing was changed: restore again, or rename "
                             + old
-                            + " to have what was there before");
+                            + " to recover the previous data");
         }
     }
 
@@ -191,7 +191,7 @@ public final class Backup {
         Path path = in.resolve(file.path()).normalize();
         if (!path.startsWith(in.normalize())) {
             throw new WaystationException(
-                    Category.ERROR, "A file of a backup cannot be " + file.path());
+                    Category.ERROR, "Invalid backup file name " + file.path());
         }
         return path;
     }

@@ -46,12 +46,14 @@ public final class BackupWriter {
      */
     public static void checkEmpty(Path folder) {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
-            throw new WaystationException(Category.ERROR, folder + " is not a folder");
+            throw new WaystationException(Category.ERROR, folder + " is not a directory");
         }
         if (!Folders.list(folder).isEmpty()) {
             throw new WaystationException(
                     Category.ERROR,
-                    folder + " is not empty: a backup takes a folder of its own. Nothing was done");
+                    folder
+                            + " is not empty: a backup needs its own directory. Nothing was"
+                            + " changed");
         }
     }
 
@@ -90,7 +92,7 @@ public final class BackupWriter {
         long room = Files.getFileStore(folder).getUsableSpace();
         if (bytesTotal > room) {
             throw new IOException(
-                    "it takes " + bytesTotal + " bytes, and there is room for " + room);
+                    "it needs " + bytesTotal + " bytes, but only " + room + " are free");
         }
         progress.copied(0, bytesTotal);
         List<BackupFile> files = new ArrayList<>();

@@ -69,7 +69,7 @@ record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
                                                 + ' '
                                                 + HashedCopy.sha256(text.substring(0, end))
                                                 + '\n'),
-                "it is damaged: its own checksum is not right");
+                "it is damaged: its checksum does not match");
         List<String> lines = text.substring(0, end).lines().toList();
         Matcher head = ANY_HEAD.matcher(lines.getFirst());
         if (head.matches()) {
@@ -94,7 +94,7 @@ record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
                     Long.parseLong(fact(lines, 4)),
                     List.copyOf(files));
         } catch (NumberFormatException | DateTimeParseException e) {
-            throw new WaystationException(Category.ERROR, "it makes no sense: " + e.getMessage());
+            throw new WaystationException(Category.ERROR, "it is invalid: " + e.getMessage());
         }
     }
 

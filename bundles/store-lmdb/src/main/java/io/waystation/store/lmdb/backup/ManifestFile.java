@@ -31,7 +31,7 @@ final class ManifestFile {
         if (!isIn(folder)) {
             throw new WaystationException(
                     Category.ERROR,
-                    folder + " holds no whole backup: " + file + " is missing, which comes last");
+                    folder + " holds no complete backup: the manifest " + file + " is missing");
         }
         try {
             if (Files.size(file) > BYTES_MAX) {

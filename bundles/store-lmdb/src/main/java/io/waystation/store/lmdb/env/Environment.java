@@ -60,7 +60,9 @@ public final class Environment {
             allocateLockFile(folder.resolve(LOCK_FILE));
         } catch (IOException failed) {
             throw new WaystationException(
-                    Category.RETRY, "Cannot make the folder " + folder + ": " + failed, failed);
+                    Category.RETRY,
+                    "Cannot create the directory " + folder + ": " + failed,
+                    failed);
         }
         Environment opened = open(folder, mapBytes, EnvFlags.MDB_NOTLS);
         opened.env.sync(true);
@@ -113,7 +115,7 @@ public final class Environment {
                 throw new WaystationException(
                         Category.ERROR,
                         file
-                                + " is damaged: cut to "
+                                + " is damaged: truncated to "
                                 + Files.size(file)
                                 + " bytes. Nothing was changed. Restore the store from a snapshot"
                                 + " or from another replica.");

@@ -26,7 +26,7 @@ public final class Folders {
             Files.createDirectories(folder);
         } catch (IOException failed) {
             throw new WaystationException(
-                    Category.FATAL, "Cannot make the folder " + folder, failed);
+                    Category.FATAL, "Cannot create the directory " + folder, failed);
         }
         Path above = folder.toAbsolutePath().getParent();
         while (above != null && Files.isWritable(above)) {

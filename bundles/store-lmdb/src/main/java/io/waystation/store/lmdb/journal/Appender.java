@@ -160,8 +160,7 @@ final class Appender {
         }
         if (bytes > settings.totalBytesMax()) {
             throw new WaystationException(
-                    Category.RETRY,
-                    "Journal full: the store has not yet taken over enough of " + folder);
+                    Category.RETRY, "Journal full: the flush to LMDB is behind in " + folder);
         }
     }
 

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 /** The errors of a journal that cannot be trusted. */
 final class Damage {
     private static final String WHAT_TO_DO =
-            " Nothing was changed. Check the disk, keep a copy of the folder, and rebuild this"
+            " Nothing was changed. Check the disk, keep a copy of the directory, and rebuild this"
                     + " replica from a snapshot or from another replica.";
 
     private Damage() {}

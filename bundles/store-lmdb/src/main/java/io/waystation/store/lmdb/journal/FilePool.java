@@ -115,7 +115,7 @@ final class FilePool implements AutoCloseable {
         try {
             background.execute(this::prepare);
         } catch (RejectedExecutionException e) {
-            LOG.debug("No journal file is made ahead: {}", e.getMessage());
+            LOG.debug("Skipped preallocating a journal file: {}", e.getMessage());
             prepared(null);
         }
     }
@@ -140,7 +140,7 @@ final class FilePool implements AutoCloseable {
     private void tellOnce(IOException cause) {
         if (!isFullTold) {
             isFullTold = true;
-            LOG.warn("No journal file can be made ahead in {}: {}", folder, cause.getMessage());
+            LOG.warn("Failed to preallocate a journal file in {}: {}", folder, cause.getMessage());
         }
     }
 
@@ -169,13 +169,13 @@ final class FilePool implements AutoCloseable {
         long usable = files.usableBytes(folder);
         if (usable < size + settings.diskReserveBytes()) {
             throw new IOException(
-                    "a journal file of "
+                    "a journal file needs "
                             + size
-                            + " bytes needs room, "
+                            + " bytes; "
                             + usable
-                            + " bytes are free and "
+                            + " bytes are free, of which "
                             + settings.diskReserveBytes()
-                            + " of them kept for the store behind");
+                            + " are reserved for LMDB");
         }
         String name;
         synchronized (ready) {

@@ -242,7 +242,7 @@ public final class Journal implements AutoCloseable {
         try {
             file.force();
         } catch (ClosedChannelException recycled) {
-            LOG.debug("{} was recycled before it was forced", file.path());
+            LOG.debug("{} was recycled before its fsync", file.path());
         } catch (IOException e) {
             hasFsyncFailed = true;
             throw e;

@@ -50,7 +50,7 @@ final class MetaFiles implements LogMeta {
             if (content.limit() < HEADER_LENGTH
                     || content.getLong(0) != MAGIC
                     || content.getInt(8) != content.limit() - HEADER_LENGTH) {
-                throw Damage.in(path, "not a fact of " + size + " bytes");
+                throw Damage.in(path, "invalid metadata file of " + size + " bytes");
             }
             byte[] value = new byte[content.limit() - HEADER_LENGTH];
             content.get(HEADER_LENGTH, value);
@@ -69,10 +69,10 @@ final class MetaFiles implements LogMeta {
 
     @Override
     public synchronized void put(String name, byte[] value) {
-        Check.input(NAME.matcher(name).matches(), "illegal name '%s' of a fact", name);
+        Check.input(NAME.matcher(name).matches(), "illegal metadata name '%s'", name);
         Check.input(
                 value.length <= VALUE_LENGTH_MAX,
-                "fact '%s' of %s bytes is longer than %s",
+                "metadata '%s' of %s bytes is longer than %s",
                 name,
                 value.length,
                 VALUE_LENGTH_MAX);

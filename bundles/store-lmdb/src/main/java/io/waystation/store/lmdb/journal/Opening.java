@@ -146,7 +146,8 @@ final class Opening {
         }
         if (file.size() < header.size()) {
             throw Damage.in(
-                    file.path(), "cut from " + header.size() + " to " + file.size() + " bytes");
+                    file.path(),
+                    "truncated from " + header.size() + " to " + file.size() + " bytes");
         }
         if (header.life() > start.life()) {
             throw Damage.in(

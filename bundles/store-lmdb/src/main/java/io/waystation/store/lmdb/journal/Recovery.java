@@ -144,7 +144,7 @@ final class Recovery {
         LiveFile last = files.get(used - 1);
         long lost = tail.index + 1;
         if (lost <= start.forcedIndex()) {
-            throw damaged(last, "the log was forced up to index " + start.forcedIndex());
+            throw damaged(last, "the log was fsynced up to index " + start.forcedIndex());
         }
         if (start.isStopped()) {
             return;
@@ -152,7 +152,7 @@ final class Recovery {
         checkBehind(last, last, FrameHeader.nextBlock(tail.offset));
         for (LiveFile behind : files.subList(used, files.size())) {
             if (behind.header.life() == start.life() && behind.header.forcedIndex() >= lost) {
-                throw damaged(last, behind.file.path() + " was begun when it was forced");
+                throw damaged(last, behind.file.path() + " was started after it was fsynced");
             }
             checkBehind(last, behind, FileHeader.LENGTH);
         }
@@ -171,7 +171,7 @@ final class Recovery {
                                 + at
                                 + " of "
                                 + file.file.path()
-                                + " was written when the log was forced up to index "
+                                + " was written when the log was fsynced up to index "
                                 + frame.forcedIndex());
             }
         }
@@ -187,7 +187,7 @@ final class Recovery {
                 && next.life() == start.life()
                 && continues(next)) {
             Path missing = last.file.path().resolveSibling(FileNames.live(next.sequence()));
-            throw Damage.in(missing, "the file in which the log goes on is missing or another");
+            throw Damage.in(missing, "the next file of the log is missing or was replaced");
         }
     }
 

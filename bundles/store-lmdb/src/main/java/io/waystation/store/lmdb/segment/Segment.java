@@ -166,7 +166,7 @@ public final class Segment {
             Folders.force(folder);
         } catch (IOException failed) {
             throw new WaystationException(
-                    Category.RETRY, "Cannot note that segment " + this + " is sealed", failed);
+                    Category.RETRY, "Cannot mark segment " + this + " as sealed", failed);
         }
         isSealed = true;
         closeEnvironment();

@@ -123,7 +123,7 @@ public final class Segments {
             SegmentMeta meta = tryOpen(segment);
             segment.close();
             if (meta == null) {
-                log.info("Removing {}: it was being made when the node stopped", path);
+                log.info("Removing {}: it was being created when the node stopped", path);
                 Folders.delete(path);
             } else {
                 Segment adopted =
