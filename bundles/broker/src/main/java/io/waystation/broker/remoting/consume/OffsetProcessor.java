@@ -8,6 +8,7 @@ import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.ConsumerSession;
+import io.waystation.broker.remoting.session.PendingReset;
 import io.waystation.broker.remoting.session.Sessions;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.RemotingCommand;
@@ -48,6 +49,11 @@ public final class OffsetProcessor {
             return;
         }
         TopicSettings topic = context.topicWithQueue(header.topic(), header.queueId());
+        PendingReset reset =
+                sessions.resets().find(header.consumerGroup(), topic.queue(header.queueId()));
+        if (reset != null) {
+            reset.queried(channel);
+        }
         long offset = context.view().offset(header.consumerGroup(), topic.queue(header.queueId()));
         if (offset >= 0) {
             channel.respond(request.response(ResponseCode.SUCCESS).add(OFFSET, offset));
@@ -99,8 +105,7 @@ public final class OffsetProcessor {
      */
     private boolean startsAtFirst(String group, QueueIndex queue) {
         ConsumerSession session = sessions.consumers(group);
-        boolean isPush =
-                session != null && session.data().consumeType().equals("CONSUME_PASSIVELY");
+        boolean isPush = session != null && session.isPush();
         return (isPush || queue.minOffset() < queue.nextOffset())
                 && YoungQueues.isYoung(queue, context.view().storeStatus());
     }
