@@ -6,7 +6,6 @@ import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingClient;
-import io.waystation.wire.net.RemotingOptions;
 import io.waystation.wire.net.RemotingServer;
 import io.waystation.wire.net.RequestRouter;
 
@@ -54,7 +53,7 @@ final class NameServer implements AutoCloseable {
      */
     static NameServer start(
             InetSocketAddress address, @Nullable MemberOptions others, ClientZones zones) {
-        return start(address, others, zones, new KvConfig());
+        return start(address, others, zones, new KvConfig(), PortSecurity.NONE);
     }
 
     /** Starts a name server with the given key-value configuration. */
@@ -62,7 +61,8 @@ final class NameServer implements AutoCloseable {
             InetSocketAddress address,
             @Nullable MemberOptions others,
             ClientZones zones,
-            KvConfig config) {
+            KvConfig config,
+            PortSecurity security) {
         ExecutorService configWriter =
                 new ThreadPoolExecutor(
                         0,
@@ -75,8 +75,13 @@ final class NameServer implements AutoCloseable {
         IoThreads threads = new IoThreads("nameserver", IO_THREADS);
         RouteExchange exchange = null;
         try {
-            exchange = others == null ? null : join(others, table, threads);
-            RemotingServer server = open(address, table, zones, threads, config, configWriter);
+            exchange = others == null ? null : join(others, table, threads, security);
+            RemotingServer server =
+                    open(
+                            address,
+                            threads,
+                            requests(address, table, zones, config, configWriter),
+                            security);
             if (exchange != null) {
                 exchange.whenCutOff(server::sendAway);
             }
@@ -90,9 +95,10 @@ final class NameServer implements AutoCloseable {
         }
     }
 
-    private static RouteExchange join(MemberOptions others, RouteTable table, IoThreads threads) {
+    private static RouteExchange join(
+            MemberOptions others, RouteTable table, IoThreads threads, PortSecurity security) {
         RemotingClient client =
-                new RemotingClient(threads, new RequestRouter(), new RemotingOptions());
+                new RemotingClient(threads, new RequestRouter(), security.options());
         try {
             RouteExchange exchange =
                     new RouteExchange(
@@ -112,11 +118,10 @@ final class NameServer implements AutoCloseable {
         }
     }
 
-    private static RemotingServer open(
+    private static NameServerRequests requests(
             InetSocketAddress address,
             RouteTable table,
             ClientZones zones,
-            IoThreads threads,
             KvConfig config,
             Executor configWriter) {
         String settings =
@@ -125,16 +130,23 @@ final class NameServer implements AutoCloseable {
                         + "\nnameserver.port="
                         + address.getPort()
                         + "\n";
-        NameServerRequests requests =
-                new NameServerRequests(
-                        new RouteAnswers(table, config),
-                        config,
-                        configWriter,
-                        zones,
-                        table.watchers(),
-                        settings);
+        return new NameServerRequests(
+                new RouteAnswers(table, config),
+                config,
+                configWriter,
+                zones,
+                table.watchers(),
+                settings);
+    }
+
+    private static RemotingServer open(
+            InetSocketAddress address,
+            IoThreads threads,
+            NameServerRequests requests,
+            PortSecurity security) {
         try {
-            return RemotingServer.start(address, threads, requests.router(), new RemotingOptions());
+            return RemotingServer.start(
+                    address, threads, security.guard(requests.router()), security.options());
         } catch (IOException e) {
             throw new WaystationException(
                     Category.ERROR,

@@ -3,9 +3,11 @@ package io.waystation.nameserver;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.route.ClientNetworks;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -76,7 +78,11 @@ public final class NameServerComponent {
 
     @Activate
     public NameServerComponent(
-            Settings settings, BundleContext context, @Reference ClientNetworks networks) {
+            Settings settings,
+            BundleContext context,
+            @Reference ClientNetworks networks,
+            @Reference ClientAccess access,
+            @Reference NodeTransport transport) {
         String host = settings.bind_address();
         InetSocketAddress address = new InetSocketAddress(host, settings.nameserver_port());
         boolean isAlone = settings.nameserver_list().length == 0;
@@ -85,7 +91,8 @@ public final class NameServerComponent {
                         address,
                         isAlone ? null : others(settings),
                         new ClientZones(settings.node_zone(), networks),
-                        new KvConfig(Path.of(settings.data_folder(), "nameserver-kv")));
+                        new KvConfig(Path.of(settings.data_folder(), "nameserver-kv")),
+                        new PortSecurity(transport.tls(), access));
         String advertised = settings.advertised_address();
         String endpoint = (advertised.isEmpty() ? host : advertised) + ":" + server.port();
         Map<String, Object> readiness =

@@ -18,6 +18,9 @@ import javax.crypto.spec.SecretKeySpec;
 final class Credentials {
     static final int MAGIC = 0x57535431;
 
+    /** Replaces {@link #MAGIC} in the hello of a node that requires TLS. */
+    static final int MAGIC_TLS = 0x57535453;
+
     static final int CHALLENGE_BYTES = 32;
     static final int PROOF_BYTES = 32;
 
@@ -53,11 +56,15 @@ final class Credentials {
      * (1), node id.
      */
     byte[] hello() {
+        return hello(false);
+    }
+
+    byte[] hello(boolean requiresTls) {
         byte[] challenge = new byte[CHALLENGE_BYTES];
         random.nextBytes(challenge);
         byte[] id = self.value().getBytes(StandardCharsets.US_ASCII);
         return ByteBuffer.allocate(Integer.BYTES + Short.BYTES + CHALLENGE_BYTES + 1 + id.length)
-                .putInt(MAGIC)
+                .putInt(requiresTls ? MAGIC_TLS : MAGIC)
                 .putShort((short) FeatureLevel.LATEST.number())
                 .put(challenge)
                 .put((byte) id.length)
@@ -72,12 +79,18 @@ final class Credentials {
      * @param answered the other end's
      */
     byte[] proof(Side side, byte[] hello, byte[] answered) {
+        return proof(side, hello, answered, new byte[0]);
+    }
+
+    /** Returns a proof that is valid only in the TLS session with this channel binding. */
+    byte[] proof(Side side, byte[] hello, byte[] answered, byte[] binding) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
             mac.update(side.tag);
             mac.update(hello);
             mac.update(answered);
+            mac.update(binding);
             return mac.doFinal();
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has " + ALGORITHM, e);

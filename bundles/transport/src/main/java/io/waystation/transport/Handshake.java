@@ -5,9 +5,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslHandler;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.transport.Credentials.Side;
+import io.waystation.transport.tls.PeerTls;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,15 +19,22 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+
 /**
  * The beginning of a connection. Both ends say hello at once, with a random challenge, then answer
  * the other's with an HMAC over both hellos and their side, then say that they agree. Nothing that
  * a peer says counts before its proof. A proof is worth nothing on another connection: the
- * challenges differ. On the I/O thread.
+ * challenges differ. If either hello requires TLS, TLS starts after the hellos and the proofs are
+ * bound to its session. On the I/O thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Handshake extends ByteToMessageDecoder {
     static final byte AGREED = 1;
+
+    /** Allows for the first TLS handshake of a JVM on a busy machine. */
+    private static final int TLS_TIMEOUT_MS = 10_000;
 
     private static final int HELLO_BYTES =
             Integer.BYTES + Short.BYTES + Credentials.CHALLENGE_BYTES;
@@ -36,7 +45,7 @@ final class Handshake extends ByteToMessageDecoder {
         boolean isConnected(NodeId peer);
 
         /** Both agree: what comes next are frames. */
-        void agreed(Channel channel, NodeId peer, FeatureLevel supported);
+        void agreed(Channel channel, NodeId peer, FeatureLevel supported, boolean requiredTls);
 
         /** Returns the feature level that a peer must support. */
         FeatureLevel requiredLevel();
@@ -47,6 +56,7 @@ final class Handshake extends ByteToMessageDecoder {
 
     private enum Expected {
         HELLO,
+        TLS,
         PROOF,
         AGREEMENT,
         NOTHING
@@ -58,7 +68,10 @@ final class Handshake extends ByteToMessageDecoder {
     private final int timeoutMs;
     private final Side own;
     private final Outcome outcome;
+    private final PeerTls tls;
+    private final boolean requiresTls;
     private final byte[] said;
+    private byte[] binding = {};
     private byte[] heard = {};
     private @Nullable NodeId peer;
     private FeatureLevel peerLevel = FeatureLevel.V1;
@@ -73,6 +86,7 @@ final class Handshake extends ByteToMessageDecoder {
             ClusterNodes nodes,
             @Nullable NodeId dialled,
             int timeoutMs,
+            PeerTls tls,
             Outcome outcome) {
         this.credentials = credentials;
         this.nodes = nodes;
@@ -80,18 +94,24 @@ final class Handshake extends ByteToMessageDecoder {
         this.timeoutMs = timeoutMs;
         own = dialled == null ? Side.CALLED : Side.CALLER;
         this.outcome = outcome;
-        said = credentials.hello();
+        this.tls = tls;
+        requiresTls = tls.isRequired();
+        said = credentials.hello(requiresTls);
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
         context.writeAndFlush(Unpooled.wrappedBuffer(said), context.voidPromise());
+        expireIn(context, timeoutMs, "says nothing");
+    }
+
+    private void expireIn(ChannelHandlerContext context, int delayMs, String why) {
+        if (timeout != null) {
+            timeout.cancel(false);
+        }
         timeout =
                 context.executor()
-                        .schedule(
-                                () -> refuse(context, "says nothing"),
-                                timeoutMs,
-                                TimeUnit.MILLISECONDS);
+                        .schedule(() -> refuse(context, why), delayMs, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -103,6 +123,11 @@ final class Handshake extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         switch (expected) {
             case HELLO -> readHello(context, in);
+            case TLS -> {
+                // Content may be delivered before the handshake's listener has run.
+                secured(context);
+                decode(context, in, out);
+            }
             case PROOF -> readProof(context, in);
             case AGREEMENT -> readAgreement(context, in);
             case NOTHING -> in.skipBytes(in.readableBytes());
@@ -111,7 +136,9 @@ final class Handshake extends ByteToMessageDecoder {
 
     private void readHello(ChannelHandlerContext context, ByteBuf in) {
         int start = in.readerIndex();
-        if (in.readableBytes() >= Integer.BYTES && in.getInt(start) != Credentials.MAGIC) {
+        if (in.readableBytes() >= Integer.BYTES
+                && in.getInt(start) != Credentials.MAGIC
+                && in.getInt(start) != Credentials.MAGIC_TLS) {
             refuse(context, "speaks something else");
             return;
         }
@@ -130,7 +157,52 @@ final class Handshake extends ByteToMessageDecoder {
         heard = new byte[HELLO_BYTES + 1 + idBytes];
         in.readBytes(heard);
         peerLevel = new FeatureLevel(version);
-        byte[] proof = credentials.proof(own, said, heard);
+        boolean peerRequiresTls = in.getInt(start) == Credentials.MAGIC_TLS;
+        if (!requiresTls && !peerRequiresTls) {
+            sendProof(context);
+        } else if (!peerLevel.isAtLeast(FeatureLevel.V2)) {
+            refuse(context, "runs a release without TLS: upgrade that node, or disable TLS here");
+        } else {
+            // Only an end that requires TLS is sure to have a certificate.
+            startTls(context, in, requiresTls && (own == Side.CALLED || !peerRequiresTls));
+        }
+    }
+
+    private void startTls(ChannelHandlerContext context, ByteBuf in, boolean isServer) {
+        expected = Expected.TLS;
+        SslHandler handler = tls.newHandler(isServer);
+        handler.setHandshakeTimeoutMillis(0);
+        handler.handshakeFuture()
+                .addListener(
+                        done -> {
+                            if (done.isSuccess()) {
+                                secured(context);
+                            } else {
+                                refuse(context, "fails the TLS handshake: " + done.cause());
+                            }
+                        });
+        expireIn(context, Math.max(timeoutMs, TLS_TIMEOUT_MS), "does not finish the TLS handshake");
+        // Bytes that arrived with the hello belong to TLS and must never count as its content.
+        ByteBuf early = in.readBytes(in.readableBytes());
+        context.pipeline().addFirst(handler).fireChannelRead(early);
+    }
+
+    private void secured(ChannelHandlerContext context) {
+        if (expected != Expected.TLS) {
+            return;
+        }
+        SSLSession session = context.pipeline().get(SslHandler.class).engine().getSession();
+        try {
+            binding = PeerTls.channelBinding(session);
+            tls.rejection(session)
+                    .ifPresentOrElse(why -> refuse(context, why), () -> sendProof(context));
+        } catch (SSLException e) {
+            refuse(context, "fails the TLS handshake: " + e);
+        }
+    }
+
+    private void sendProof(ChannelHandlerContext context) {
+        byte[] proof = credentials.proof(own, said, heard, binding);
         context.writeAndFlush(Unpooled.wrappedBuffer(proof), context.voidPromise());
         expected = Expected.PROOF;
     }
@@ -142,7 +214,7 @@ final class Handshake extends ByteToMessageDecoder {
         byte[] shown = new byte[Credentials.PROOF_BYTES];
         in.readBytes(shown);
         Side other = own == Side.CALLER ? Side.CALLED : Side.CALLER;
-        if (!MessageDigest.isEqual(credentials.proof(other, heard, said), shown)) {
+        if (!MessageDigest.isEqual(credentials.proof(other, heard, said, binding), shown)) {
             refuse(context, "does not know the cluster's secret (cluster.secret)");
             return;
         }
@@ -195,7 +267,7 @@ final class Handshake extends ByteToMessageDecoder {
             return;
         }
         end();
-        outcome.agreed(context.channel(), node, peerLevel);
+        outcome.agreed(context.channel(), node, peerLevel, requiresTls);
         // Hands on what was read behind the agreement.
         context.pipeline().remove(this);
     }

@@ -6,7 +6,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.CorruptedFrameException;
+import io.netty.handler.ssl.SslHandler;
 import io.waystation.spi.NodeId;
+import io.waystation.transport.tls.TlsService;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * A connection to a peer after the handshake. Everything without a comment runs on the I/O thread.
@@ -44,6 +47,9 @@ final class Link extends ChannelInboundHandlerAdapter {
     private final int silenceMsMax;
     private final Switchboard switchboard;
     private final RefusalLog refusals;
+
+    /** Whether TLS was enabled on this node after this connection was opened. */
+    private final BooleanSupplier predatesTls;
 
     /** Numbers of the ends that are open at the peer. */
     private final Map<String, Integer> remoteEnds = new HashMap<>();
@@ -66,12 +72,14 @@ final class Link extends ChannelInboundHandlerAdapter {
             NodeId peer,
             int silenceMsMax,
             Switchboard switchboard,
-            RefusalLog refusals) {
+            RefusalLog refusals,
+            BooleanSupplier predatesTls) {
         this.channel = channel;
         this.peer = peer;
         this.silenceMsMax = silenceMsMax;
         this.switchboard = switchboard;
         this.refusals = refusals;
+        this.predatesTls = predatesTls;
     }
 
     NodeId peer() {
@@ -83,8 +91,16 @@ final class Link extends ChannelInboundHandlerAdapter {
         return channel.alloc();
     }
 
+    private boolean isEncrypted() {
+        return channel.pipeline().get(SslHandler.class) != null;
+    }
+
     void start() {
-        LOG.info("connected to {} at {}", peer, channel.remoteAddress());
+        LOG.info(
+                "connected to {} at {}{}",
+                peer,
+                channel.remoteAddress(),
+                isEncrypted() ? " with TLS" : "");
         beats =
                 channel.eventLoop()
                         .scheduleWithFixedDelay(
@@ -98,6 +114,8 @@ final class Link extends ChannelInboundHandlerAdapter {
         isSilent = true;
         if (silentBeats * BEAT_MS >= silenceMsMax) {
             close("nothing was heard for " + silenceMsMax + " ms");
+        } else if (predatesTls.getAsBoolean()) {
+            close("reconnecting with TLS");
         } else if (channel.isWritable()) {
             control(ByteBuffer.allocate(0));
         }
@@ -140,7 +158,8 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     private void connect(ChannelEnd end) {
         Integer number = remoteEnds.get(end.name());
-        if (number != null && !isClosed) {
+        boolean isAllowed = isEncrypted() || !end.name().equals(TlsService.CHANNEL);
+        if (number != null && !isClosed && isAllowed) {
             Route route = new Route(end, this, number);
             routes.put(end.number(), route);
             end.connected(peer, route);

@@ -26,6 +26,7 @@ import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.spi.transport.PeerDirectory;
 import io.waystation.transport.features.PeerLevels;
+import io.waystation.transport.tls.PeerTls;
 
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,7 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
     private final Credentials credentials;
     private final int silenceMsMax;
     private final PeerLevels peerLevels;
+    private final PeerTls tls;
     private final EventLoopGroup threads =
             new MultiThreadIoEventLoopGroup(
                     1, new DefaultThreadFactory("transport", true), NioIoHandler.newFactory());
@@ -85,8 +87,10 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
             InetSocketAddress address,
             String secret,
             int silenceMsMax,
-            PeerLevels peerLevels) {
+            PeerLevels peerLevels,
+            PeerTls tls) {
         this.nodes = nodes;
+        this.tls = tls;
         this.peerLevels = peerLevels;
         this.silenceMsMax = silenceMsMax;
         credentials = new Credentials(nodes.self(), secret);
@@ -133,10 +137,20 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
             String secret,
             int silenceMsMax,
             PeerLevels peerLevels) {
+        return start(nodes, address, secret, silenceMsMax, peerLevels, PeerTls.disabled());
+    }
+
+    static TcpTransport start(
+            ClusterNodes nodes,
+            InetSocketAddress address,
+            String secret,
+            int silenceMsMax,
+            PeerLevels peerLevels,
+            PeerTls tls) {
         if (secret.isEmpty()) {
             nodes.checkLoopback(address.getHostString());
         }
-        return new TcpTransport(nodes, address, secret, silenceMsMax, peerLevels);
+        return new TcpTransport(nodes, address, secret, silenceMsMax, peerLevels, tls);
     }
 
     private ChannelFuture bind(InetSocketAddress address) {
@@ -201,9 +215,11 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
     }
 
     private void initialize(Channel channel, @Nullable NodeId dialled) {
-        // TLS would go in here, in front of the handshake.
+
         channel.pipeline()
-                .addLast(new Handshake(credentials, nodes, dialled, silenceMsMax, new Outcome()));
+                .addLast(
+                        new Handshake(
+                                credentials, nodes, dialled, silenceMsMax, tls, new Outcome()));
     }
 
     /** What becomes of a connection. */
@@ -219,11 +235,19 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
         }
 
         @Override
-        public void agreed(Channel channel, NodeId peer, FeatureLevel supported) {
+        public void agreed(
+                Channel channel, NodeId peer, FeatureLevel supported, boolean requiredTls) {
             Runnable onClose = peerLevels.connected(peer, supported);
             channel.closeFuture().addListener(closed -> onClose.run());
             strangers.remove(channel);
-            Link link = new Link(channel, peer, silenceMsMax, switchboard, refusals);
+            Link link =
+                    new Link(
+                            channel,
+                            peer,
+                            silenceMsMax,
+                            switchboard,
+                            refusals,
+                            () -> !requiredTls && tls.isRequired());
             channel.pipeline()
                     .addLast(
                             new LengthFieldBasedFrameDecoder(

@@ -5,11 +5,13 @@ import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.cluster.UpgradeStatus;
 import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.spi.transport.PeerDirectory;
 import io.waystation.transport.features.NodeFeatures;
+import io.waystation.transport.tls.TlsService;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -20,6 +22,7 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Set;
 
 /** Provides this node's transport, and the feature level that is negotiated over it. */
@@ -48,15 +51,33 @@ public final class TransportComponent implements NodeTransport, PeerDirectory, C
 
         /** Absolute path of the node's data. */
         String data_folder();
+
+        String advertised_address();
+
+        String console_address();
+
+        String tls_mode();
+
+        String tls_certificate();
+
+        String tls_key();
+
+        String tls_passwordFile();
+
+        String tls_trust();
+
+        String tls_hosts();
     }
 
     private final NodeTransport transport;
     private final NodeFeatures features;
+    private final TlsService tls;
 
     @Activate
     public TransportComponent(Settings settings) {
         NodeId self = new NodeId(settings.node_id());
         boolean isStandalone = settings.cluster_nodes().length == 0;
+        tls = new TlsService(TlsSetups.of(settings), InstantSource.system());
         features =
                 new NodeFeatures(
                         self,
@@ -76,10 +97,17 @@ public final class TransportComponent implements NodeTransport, PeerDirectory, C
                                         settings.bind_address(), settings.transport_port()),
                                 settings.cluster_secret(),
                                 TcpTransport.SILENCE_MS_MAX,
-                                features.peers());
+                                features.peers(),
+                                tls.peers());
         if (!isStandalone) {
             features.start(transport);
         }
+        tls.start(transport, features);
+    }
+
+    @Override
+    public NodeTls tls() {
+        return tls;
     }
 
     @Override
@@ -126,6 +154,7 @@ public final class TransportComponent implements NodeTransport, PeerDirectory, C
 
     @Deactivate
     public void close() {
+        tls.close();
         features.close();
         if (transport instanceof TcpTransport tcp) {
             tcp.close();

@@ -4,8 +4,7 @@
  *
  * <p>A connection begins with {@link io.waystation.transport.Handshake}: both ends prove that they
  * know the cluster's secret and say who they are. What follows are frames: {@link
- * io.waystation.transport.Frames}. It is neither encrypted nor signed; the place where TLS would go
- * in is {@link io.waystation.transport.TcpTransport}'s pipeline.
+ * io.waystation.transport.Frames}. They are encrypted if either end has TLS enabled.
  *
  * <p>Each node gives a number to each channel that it opens and tells it to the others; frames
  * carry the receiver's number. So both ends hear of it when the channel is closed or opened again

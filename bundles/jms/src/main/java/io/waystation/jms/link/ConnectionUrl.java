@@ -8,11 +8,13 @@ import io.waystation.jms.message.ClassAllowList;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.net.Addresses;
+import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.UnsupportedEncodingException;
 import java.net.URLDecoder;
+import java.nio.file.Paths;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -44,6 +46,10 @@ public final class ConnectionUrl {
                     "prefetchBytes",
                     "connectTimeoutMs",
                     "failoverTimeoutMs",
+                    "tls",
+                    "trustStore",
+                    "trustStorePassword",
+                    "verifyHost",
                     ClassAllowList.OPTION);
 
     private final List<String> nameServers = new ArrayList<>();
@@ -53,6 +59,8 @@ public final class ConnectionUrl {
     private final int connectTimeoutMs;
     private final int failoverTimeoutMs;
     private final ClassAllowList allowedClasses;
+    private final boolean usesTls;
+    private final boolean verifiesHost;
 
     private ConnectionUrl(String url) {
         if (!url.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
@@ -74,6 +82,13 @@ public final class ConnectionUrl {
         failoverTimeoutMs =
                 number("failoverTimeoutMs", 120_000, 1, JmsProtocol.OUTCOME_RETENTION_MS);
         allowedClasses = ClassAllowList.parse(options.getOrDefault(ClassAllowList.OPTION, ""));
+        usesTls = flag("tls", options.containsKey("trustStore"));
+        verifiesHost = flag("verifyHost", true);
+        for (String name : Arrays.asList("trustStore", "trustStorePassword", "verifyHost")) {
+            if (!usesTls && options.containsKey(name)) {
+                throw new IllegalArgumentException(name + " requires tls=true");
+            }
+        }
     }
 
     /**
@@ -133,6 +148,14 @@ public final class ConnectionUrl {
         }
     }
 
+    private boolean flag(String name, boolean defaultValue) {
+        String text = options.getOrDefault(name, Boolean.toString(defaultValue));
+        if (!text.matches("(?i)true|false")) {
+            throw new IllegalArgumentException(name + " must be true or false");
+        }
+        return Boolean.parseBoolean(text);
+    }
+
     private int number(String name, int defaultValue, int min, long max) {
         String text = options.get(name);
         if (text == null) {
@@ -180,6 +203,24 @@ public final class ConnectionUrl {
 
     public ClassAllowList allowedClasses() {
         return allowedClasses;
+    }
+
+    /** Reads the trust store, so that each new connection sees its current content. */
+    TlsOptions tls() throws JMSSecurityException {
+        if (!usesTls) {
+            return TlsOptions.disabled();
+        }
+        String file = options.get("trustStore");
+        try {
+            TlsOptions tls =
+                    file == null
+                            ? TlsOptions.systemTrust()
+                            : TlsOptions.trusting(
+                                    Paths.get(file), options.get("trustStorePassword"));
+            return verifiesHost ? tls : tls.withoutHostVerification();
+        } catch (IllegalArgumentException e) {
+            throw linked(new JMSSecurityException(e.getMessage(), "INVALID_TRUST_STORE"), e);
+        }
     }
 
     List<String> nameServers() {

@@ -34,6 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
+import javax.jms.JMSException;
+
 /**
  * Finds the master of the home group and opens sockets. Methods block and throw {@link
  * WireException}. Used by one thread at a time.
@@ -62,7 +64,8 @@ final class Connector implements AutoCloseable {
             ConnectionUrl url,
             Optional<Credentials> credentials,
             RequestHandler handler,
-            BooleanSupplier isOverdue) {
+            BooleanSupplier isOverdue)
+            throws JMSException {
         this.isOverdue = isOverdue;
         nameServers = new ArrayList<>(url.nameServers());
         Collections.shuffle(nameServers);
@@ -70,7 +73,8 @@ final class Connector implements AutoCloseable {
         RemotingOptions options =
                 new RemotingOptions()
                         .writeHighBytes(4 * RequestQueue.IN_FLIGHT_BYTES_MAX)
-                        .credentials(() -> credentials);
+                        .credentials(() -> credentials)
+                        .tls(url.tls());
         client = new RemotingClient(SharedIoThreads.acquire(), handler, options);
     }
 

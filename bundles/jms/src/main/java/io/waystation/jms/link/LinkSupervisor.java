@@ -48,7 +48,8 @@ public final class LinkSupervisor {
     private long outageLimitMs;
     private volatile @Nullable Long closeStartNs;
 
-    private LinkSupervisor(BrokerLink link, ConnectionUrl url, Optional<Credentials> credentials) {
+    private LinkSupervisor(BrokerLink link, ConnectionUrl url, Optional<Credentials> credentials)
+            throws JMSException {
         this.link = link;
         this.url = url;
         user = credentials.map(Credentials::accessKey).orElse("");

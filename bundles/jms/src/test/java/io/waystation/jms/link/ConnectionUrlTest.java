@@ -39,7 +39,10 @@ class ConnectionUrlTest {
         "waystation://a?password=%SECRET, malformed escape",
         "waystation://a?prefetch=-1, prefetch must be",
         "waystation://a?prefetch=1&prefetch=2, twice",
-        "waystation://a?tls=true, unknown option",
+        "waystation://a?ssl=true, unknown option",
+        "waystation://a?tls=on, true or false",
+        "waystation://a?tls=false&trustStore=x, requires tls=true",
+        "waystation://a?trustStorePassword=SECRET, requires tls=true",
         "waystation://a?allowedClasses=a/b, allowedClasses"
     })
     void explainsMistakesWithoutRevealingThePassword(String url, String explanation) {

@@ -26,6 +26,7 @@ final class SettingsRules {
         checkAddresses(settings, problems);
         checkPorts(settings, problems);
         checkConsole(settings, problems);
+        checkTls(settings, problems);
         DrRules.check(settings, problems);
     }
 
@@ -121,6 +122,24 @@ final class SettingsRules {
                     settings.source("console.insecure")
                             + ": console.insecure=true contradicts "
                             + (hasKeystore ? KEYSTORE : "console.tls=true"));
+        }
+    }
+
+    private static void checkTls(Settings settings, List<String> problems) {
+        for (String key : List.of("tls.key", "tls.passwordFile")) {
+            if (!settings.text(key).isEmpty() && settings.text("tls.certificate").isEmpty()) {
+                problems.add(settings.source(key) + ": " + key + " requires tls.certificate");
+            }
+        }
+        for (String host : settings.text("tls.hosts").split("[,;\\s]+", -1)) {
+            if (!host.matches(
+                    "(\\*\\.)?[A-Za-z0-9.-]*|\\[?\\p{XDigit}*:\\p{XDigit}*:[\\p{XDigit}:.]*]?")) {
+                problems.add(
+                        settings.source("tls.hosts")
+                                + ": tls.hosts contains '"
+                                + host
+                                + "'; list host names or IP addresses without ports");
+            }
         }
     }
 

@@ -45,13 +45,21 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
     /** Reads the files; {@code setting} names them in errors. Does not check expiry. */
     public Content read(String setting) {
         try {
+            // The password file's setting is a sibling of the key store's.
+            String passwordSource =
+                    setting.contains(".")
+                            ? passwordFile
+                                    + " ("
+                                    + setting.replaceFirst("\\w+$", "passwordFile")
+                                    + ")"
+                            : String.valueOf(passwordFile);
             String password =
                     passwordFile == null
                             ? ""
                             : text(bytes(passwordFile)).lines().findFirst().orElse("");
             byte[] bytes = bytes(certificate);
             if (isKeyStore(bytes)) {
-                return fromKeyStore(bytes, password);
+                return fromKeyStore(bytes, password, passwordSource);
             }
             List<X509Certificate> all = certificates(bytes);
             String pem = text(key == null ? bytes : bytes(key));
@@ -94,14 +102,14 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
                 .matches("(feedfeed|cececece|30(80|81.{2}|82.{4}|83.{6}|[0-7].)020103).*");
     }
 
-    private Content fromKeyStore(byte[] bytes, String password) {
+    private Content fromKeyStore(byte[] bytes, String password, String passwordSource) {
         try {
             KeyStore store = KeyStore.getInstance(bytes[0] == (byte) 0xce ? "JCEKS" : "PKCS12");
             store.load(new ByteArrayInputStream(bytes), password.toCharArray());
             return entries(store, password);
         } catch (IOException | GeneralSecurityException e) {
             if (!password.equals(password.strip())) {
-                return fromKeyStore(bytes, password.strip());
+                return fromKeyStore(bytes, password.strip(), passwordSource);
             }
             if (e instanceof UnrecoverableKeyException
                     || e.getCause() instanceof UnrecoverableKeyException) {
@@ -109,7 +117,7 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
                         ? TlsErrors.of("the key store has a password: name its password file")
                         : TlsErrors.of(
                                 "cannot be opened with the password in %s: correct its first line",
-                                passwordFile);
+                                passwordSource);
             }
             throw TlsErrors.of("the key store is damaged (%s): export it again", e);
         }

@@ -1,21 +1,18 @@
 package io.waystation.drlink.net;
 
-import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.tls.TlsContexts;
+import io.waystation.spi.tls.TlsFiles;
 
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.util.Collections;
+import java.util.Optional;
+import java.util.function.Supplier;
 
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 
 /** The key and the trusted certificates of the link. Thread-safe. */
 public final class LinkKeys {
@@ -28,43 +25,26 @@ public final class LinkKeys {
     }
 
     /**
-     * Loads a PKCS #12 or JKS key store. Only the certificates in it are trusted, including that of
-     * its own key, so the nodes may share one key or have keys from one dedicated authority.
+     * Loads a PEM, PKCS #12 or JKS file once.
      *
      * @param passwordFile its first line is the password of the store and the key
      * @throws WaystationException ({@code ERROR}) if the store is unreadable or has no key
      */
     public static LinkKeys load(Path keyStore, Path passwordFile) {
-        try {
-            char[] password =
-                    Files.readString(passwordFile)
-                            .replaceFirst("^\\x{FEFF}", "")
-                            .lines()
-                            .findFirst()
-                            .orElse("")
-                            .toCharArray();
-            KeyStore store = KeyStore.getInstance(keyStore.toFile(), password);
-            boolean hasKey = false;
-            for (String alias : Collections.list(store.aliases())) {
-                hasKey |= store.isKeyEntry(alias);
-            }
-            Check.input(hasKey, "dr.tls.keystore %s contains no private key", keyStore);
-            KeyManagerFactory keys =
-                    KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(store, password);
-            TrustManagerFactory trust =
-                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            SSLContext context = SSLContext.getInstance(PROTOCOL);
-            context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-            return new LinkKeys(context);
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new WaystationException(
-                    Category.ERROR,
-                    "Cannot read dr.tls.keystore %s with the password in %s: %s"
-                            .formatted(keyStore, passwordFile, e),
-                    e);
-        }
+        return watch(NodeTls.disabled(), keyStore, passwordFile);
+    }
+
+    /**
+     * Like {@link #load}, and follows changes of the file. Only the certificates in it are trusted,
+     * including that of its own key, so the nodes may share one key or have keys from one dedicated
+     * authority.
+     */
+    public static LinkKeys watch(NodeTls tls, Path keyStore, Path passwordFile) {
+        Supplier<TlsFiles.Content> files =
+                tls.watch("dr.tls.keystore", new TlsFiles(keyStore, null, passwordFile));
+        return new LinkKeys(
+                TlsContexts.create(
+                        () -> Optional.of(files.get().identity()), () -> files.get().trusted()));
     }
 
     /**

@@ -16,6 +16,7 @@ public final class SettingsCatalog {
             List.of(
                     new Section("Node", NodeSettings.ALL),
                     new Section("Cluster", ClusterSettings.ALL),
+                    new Section("TLS", TlsSettings.ALL),
                     new Section("Console and HTTP API", HttpSettings.ALL),
                     new Section("Broker groups", BrokerGroupSettings.ALL),
                     new Section("Topics and messages", MessagingSettings.ALL),

@@ -1,0 +1,76 @@
+package io.waystation.transport;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.tls.TlsFiles;
+import io.waystation.spi.tls.TlsPolicy;
+import io.waystation.transport.tls.TlsSetup;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Converts the node's settings for the TLS service. */
+final class TlsSetups {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsSetups.class);
+
+    private TlsSetups() {}
+
+    static TlsSetup of(TransportComponent.Settings settings) {
+        Path data = Path.of(settings.data_folder());
+        Path certificate = inHome(data, settings.tls_certificate());
+        return new TlsSetup(
+                new NodeId(settings.node_id()),
+                settings.cluster_nodes().length == 0,
+                data.resolve("tls"),
+                TlsPolicy.parse(settings.tls_mode()),
+                certificate == null
+                        ? null
+                        : new TlsFiles(
+                                certificate,
+                                inHome(data, settings.tls_key()),
+                                inHome(data, settings.tls_passwordFile())),
+                inHome(data, settings.tls_trust()),
+                () -> hosts(settings));
+    }
+
+    private static @Nullable Path inHome(Path data, String path) {
+        return path.isEmpty() ? null : data.resolveSibling(path);
+    }
+
+    private static Set<String> hosts(TransportComponent.Settings settings) {
+        List<String> candidates =
+                new ArrayList<>(
+                        List.of(
+                                "localhost",
+                                "127.0.0.1",
+                                "::1",
+                                settings.advertised_address(),
+                                settings.bind_address(),
+                                settings.console_address()));
+        candidates.addAll(List.of(settings.tls_hosts().split("[,;\\s]+", -1)));
+        for (String node : settings.cluster_nodes()) {
+            if (node.startsWith(settings.node_id() + "@")) {
+                candidates.add(node.substring(node.indexOf('@') + 1, node.lastIndexOf(':')));
+            }
+        }
+        Set<String> hosts = new TreeSet<>();
+        for (String candidate : candidates) {
+            String host = candidate.replaceAll("[\\[\\]]|%.*|\\.$", "");
+            if (host.contains("_")) {
+                LOG.warn(
+                        "A certificate cannot name {}, because of its underscore: clients must use"
+                                + " another name",
+                        host);
+            } else if (!host.matches("[0:.]*")) {
+                hosts.add(host);
+            }
+        }
+        return hosts;
+    }
+}

@@ -1,0 +1,143 @@
+package io.waystation.transport.tls;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.tls.CertificateInfo;
+import io.waystation.spi.tls.Pem;
+import io.waystation.spi.tls.TlsAdmin;
+import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.spi.tls.TlsPolicy;
+import io.waystation.spi.tls.TlsStatus;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** Validates an operator's changes and describes the result. */
+record ClusterTls(
+        TlsService service,
+        NodeTransport transport,
+        ClusterFeatures features,
+        TlsExchange exchange,
+        InstantSource clock)
+        implements TlsAdmin {
+    private static final int KEY_CERT_SIGN = 5;
+
+    @Override
+    public TlsStatus status() {
+        TlsView view = service.view();
+        List<CertificateInfo> authorities = new ArrayList<>();
+        SharedState state = view.state();
+        if (state != null) {
+            authorities.add(CertificateInfo.of("ca", state.authority().current().chain()));
+            TlsIdentity next = state.authority().next();
+            if (next != null) {
+                authorities.add(CertificateInfo.of("next-ca", next.chain()));
+            }
+        }
+        Map<NodeId, NodeReport> reports = liveReports();
+        return new TlsStatus(
+                view.mode().label(),
+                authorities,
+                reports.entrySet().stream()
+                        .map(each -> each.getValue().describe(each.getKey()))
+                        .toList(),
+                transport.nodes().stream()
+                        .filter(node -> !reports.containsKey(node))
+                        .map(NodeId::value)
+                        .sorted()
+                        .toList(),
+                Pem.of(view.authorities()));
+    }
+
+    private Map<NodeId, NodeReport> liveReports() {
+        Map<NodeId, NodeReport> reports = new TreeMap<>(Comparator.comparing(NodeId::value));
+        reports.putAll(service.view().reports());
+        reports.keySet().removeIf(node -> !exchange.isConnected(node));
+        reports.put(transport.self(), service.ownReport());
+        return reports;
+    }
+
+    @Override
+    public void setMode(TlsPolicy mode) {
+        liveReports()
+                .forEach(
+                        (node, report) ->
+                                Check.input(
+                                        mode.atLeast(report.minimum()) == mode,
+                                        "Node %s has tls.mode=%s in its settings: remove that line"
+                                                + " and restart the node first",
+                                        node,
+                                        report.minimum().label()));
+        if (mode == TlsPolicy.DISABLED && service.view().state() == null) {
+            return;
+        }
+        features.require(FeatureLevel.V2, "TLS");
+        service.change(state -> state.with(mode, clock.millis()));
+    }
+
+    @Override
+    public void prepareAuthority(@Nullable TlsIdentity imported) {
+        requireMajority();
+        if (imported != null) {
+            X509Certificate certificate = imported.certificate();
+            boolean[] usage = certificate.getKeyUsage();
+            Check.input(
+                    certificate.getBasicConstraints() >= 0
+                            && (usage == null || usage[KEY_CERT_SIGN]),
+                    "%s is not a CA certificate: import an issuing CA, or set tls.certificate to"
+                            + " use it on one node",
+                    certificate.getSubjectX500Principal());
+            imported.requireValid("The imported CA", clock.instant());
+        }
+        TlsIdentity next = imported == null ? service.createAuthority() : imported;
+        service.change(
+                state ->
+                        state.with(
+                                state.authority()
+                                        .with(state.authority().current(), next, clock.millis())));
+    }
+
+    @Override
+    public void activateAuthority() {
+        requireMajority();
+        service.change(
+                state -> {
+                    TlsIdentity next = state.authority().next();
+                    Check.input(
+                            next != null,
+                            "No CA is prepared: run 'waystation tls prepare-ca' first");
+                    Objects.requireNonNull(next).requireValid("The prepared CA", clock.instant());
+                    return state.with(state.authority().with(next, null, clock.millis()));
+                });
+    }
+
+    /** An isolated node may have an outdated CA, which its change would bring back. */
+    private void requireMajority() {
+        Check.input(
+                service.isEnabled(), "TLS is disabled: run 'waystation tls mode permissive' first");
+        int reached = liveReports().size();
+        int all = transport.nodes().size();
+        Check.input(
+                2 * reached > all,
+                "Changing the CA requires a majority, but only %s of %s nodes are connected: retry"
+                        + " when more are up",
+                reached,
+                all);
+    }
+
+    @Override
+    public void discardForJoin() {
+        service.discardStoredState();
+    }
+}

@@ -1,0 +1,83 @@
+package io.waystation.transport.tls;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.tls.TlsContexts;
+import io.waystation.spi.tls.TlsFiles;
+import io.waystation.spi.tls.TlsIdentity;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The identity and the authorities that the operator configured for this node; both optional. */
+record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trust) {
+    private static final String SETTING = NodeReport.CONFIGURED;
+
+    static WatchedFiles<ConfiguredKeys> watch(TlsSetup setup, InstantSource clock) {
+        TlsFiles files = setup.certificate();
+        List<Path> paths = new ArrayList<>(files == null ? List.of() : files.paths());
+        if (setup.trust() != null) {
+            paths.add(setup.trust());
+        }
+        Supplier<ConfiguredKeys> load = () -> read(files, setup.trust(), clock.instant());
+        return new WatchedFiles<>(paths, load, load);
+    }
+
+    private static ConfiguredKeys read(
+            @Nullable TlsFiles files, @Nullable Path trustFile, Instant now) {
+        List<X509Certificate> trust =
+                trustFile == null ? List.of() : TlsFiles.readCertificates("tls.trust", trustFile);
+        if (files == null) {
+            return new ConfiguredKeys(null, trust);
+        }
+        TlsIdentity identity = files.read(SETTING).identity();
+        String source = SETTING + " " + files.certificate();
+        identity.requireValid(source, now);
+        Check.input(
+                !identity.key().getAlgorithm().equals("DSA"),
+                "%s: TLS 1.3 does not support DSA: use an RSA or EC key",
+                source);
+        ConfiguredKeys keys = new ConfiguredKeys(identity, trust);
+        keys.rejection(identity.chain())
+                .ifPresent(
+                        why -> {
+                            throw new WaystationException(
+                                    WaystationException.Category.ERROR, source + " " + why);
+                        });
+        return keys;
+    }
+
+    /** With a configured identity and authorities, every node's certificate must come from them. */
+    Optional<String> rejection(List<X509Certificate> chain) {
+        if (identity == null || trust.isEmpty()) {
+            return Optional.empty();
+        }
+        if (chain.isEmpty()) {
+            return Optional.of(
+                    "has no certificate, but tls.trust requires one: set tls.certificate on that"
+                            + " node");
+        }
+        try {
+            // Both ends are checked as servers: many CAs issue no certificates for client use.
+            TlsContexts.trustManager(() -> trust)
+                    .checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+            return Optional.empty();
+        } catch (CertificateException e) {
+            return Optional.of(
+                    "is not accepted by tls.trust (issuer %s; %s): add the issuer to tls.trust, or replace the certificate"
+                            .formatted(
+                                    chain.getFirst().getIssuerX500Principal(),
+                                    Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.waystation.transport.tls;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.tls.CertificateInfo;
+import io.waystation.spi.tls.Pem;
+import io.waystation.spi.tls.TlsPolicy;
+import io.waystation.spi.tls.TlsStatus;
+
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What a node tells the others about its TLS.
+ *
+ * @param chains by use: {@link #ISSUED}, {@link #CONFIGURED} or the setting of another port
+ * @param problem why the last reload or renewal failed, or empty
+ */
+record NodeReport(
+        TlsPolicy minimum,
+        TlsPolicy mode,
+        Map<String, List<X509Certificate>> chains,
+        String problem) {
+    static final String ISSUED = "node";
+    static final String CONFIGURED = "tls.certificate";
+
+    /** Returns the chain that the node's client ports present; empty if it has none. */
+    List<X509Certificate> presented() {
+        return chains.getOrDefault(CONFIGURED, chains.getOrDefault(ISSUED, List.of()));
+    }
+
+    boolean usesClusterAuthority() {
+        return !chains.containsKey(CONFIGURED);
+    }
+
+    TlsStatus.NodeCertificates describe(NodeId node) {
+        return new TlsStatus.NodeCertificates(
+                node.value(),
+                mode.label(),
+                chains.entrySet().stream()
+                        .map(each -> CertificateInfo.of(each.getKey(), each.getValue()))
+                        .toList(),
+                problem);
+    }
+
+    TextFields encode() {
+        TextFields fields =
+                new TextFields()
+                        .put("minimum", minimum.label())
+                        .put("mode", mode.label())
+                        .put("problem", problem)
+                        .put("uses", String.join("\n", chains.keySet()));
+        chains.forEach((use, chain) -> fields.put("chain." + use, Pem.of(chain)));
+        return fields;
+    }
+
+    static NodeReport decode(TextFields fields) {
+        Map<String, List<X509Certificate>> chains = new TreeMap<>();
+        fields.text("uses")
+                .lines()
+                .forEach(use -> chains.put(use, Pem.certificates(fields.text("chain." + use))));
+        return new NodeReport(
+                TlsPolicy.parse(fields.text("minimum")),
+                TlsPolicy.parse(fields.text("mode")),
+                chains,
+                fields.text("problem"));
+    }
+}

@@ -1,0 +1,152 @@
+package io.waystation.transport.tls;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.tls.Pem;
+import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.spi.tls.TlsPolicy;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.cert.X509Certificate;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * What all nodes agree on. Nodes exchange their copies and {@link #merge} them.
+ *
+ * @param modeRevision orders changes of the mode; 0 before the first
+ */
+record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
+    private static final int FORMAT = 1;
+
+    /**
+     * The cluster CA.
+     *
+     * @param lineage identifies the CA and all of its successors
+     * @param clusteredMs when the lineage was first used in a cluster; 0 on a standalone node
+     * @param isShared whether a second node has had this lineage
+     * @param revision orders changes within the lineage
+     */
+    record Authority(
+            String lineage,
+            long clusteredMs,
+            boolean isShared,
+            long revision,
+            TlsIdentity current,
+            @Nullable TlsIdentity next) {
+        /** A new or wiped node creates a CA before it meets the others, and must give it up. */
+        private static final Comparator<Authority> SENIORITY =
+                Comparator.comparing(Authority::isShared)
+                        .thenComparingLong(each -> -each.clusteredMs)
+                        .thenComparing(Authority::lineage);
+
+        private static final Comparator<Authority> RECENCY =
+                Comparator.comparingLong(Authority::revision)
+                        .thenComparing(each -> Pem.of(each.certificates()));
+
+        Authority merge(Authority other) {
+            boolean isRelated = lineage.equals(other.lineage);
+            if ((isRelated ? RECENCY : SENIORITY).compare(this, other) < 0) {
+                return other.shared();
+            }
+            return isRelated ? shared() : this;
+        }
+
+        private Authority shared() {
+            return new Authority(lineage, clusteredMs, true, revision, current, next);
+        }
+
+        Authority clustered(long nowMs) {
+            return clusteredMs > 0
+                    ? this
+                    : new Authority(lineage, nowMs, isShared, revision, current, next);
+        }
+
+        Authority with(TlsIdentity signing, @Nullable TlsIdentity prepared, long nowMs) {
+            return new Authority(
+                    lineage,
+                    clusteredMs,
+                    isShared,
+                    Math.max(revision + 1, nowMs),
+                    signing,
+                    prepared);
+        }
+
+        List<X509Certificate> certificates() {
+            return next == null
+                    ? List.of(current.certificate())
+                    : List.of(current.certificate(), next.certificate());
+        }
+
+        /** Returns the top of each chain, which is what OpenSSL-based clients need. */
+        List<X509Certificate> roots() {
+            return Stream.of(current, next)
+                    .filter(Objects::nonNull)
+                    .map(each -> each.chain().getLast())
+                    .toList();
+        }
+    }
+
+    static SharedState initial(TlsIdentity authority) {
+        return new SharedState(
+                TlsPolicy.DISABLED,
+                0,
+                new Authority(UUID.randomUUID().toString(), 0, false, 0, authority, null));
+    }
+
+    /** Merges mode and CA separately, so that a change of one never reverts the other. */
+    SharedState merge(SharedState other) {
+        SharedState later =
+                Collections.max(
+                        List.of(this, other),
+                        Comparator.comparingLong(SharedState::modeRevision)
+                                .thenComparing(SharedState::mode));
+        return later.with(authority.merge(other.authority));
+    }
+
+    SharedState with(Authority changed) {
+        return new SharedState(mode, modeRevision, changed);
+    }
+
+    SharedState with(TlsPolicy changed, long nowMs) {
+        return new SharedState(changed, Math.max(modeRevision + 1, nowMs), authority);
+    }
+
+    String encode() {
+        TlsIdentity next = authority.next();
+        return new TextFields()
+                .put("format", FORMAT)
+                .put("mode", mode.label())
+                .put("modeRevision", modeRevision)
+                .put("lineage", authority.lineage())
+                .put("clusteredMs", authority.clusteredMs())
+                .put("shared", authority.isShared())
+                .put("revision", authority.revision())
+                .put("current", authority.current().pem())
+                .put("next", next == null ? "" : next.pem())
+                .encode();
+    }
+
+    static SharedState decode(String text) {
+        TextFields fields = TextFields.decode(text);
+        Check.input(
+                fields.number("format") == FORMAT,
+                "format %s is from a newer release",
+                fields.text("format"));
+        String next = fields.text("next");
+        return new SharedState(
+                TlsPolicy.parse(fields.text("mode")),
+                fields.number("modeRevision"),
+                new Authority(
+                        fields.text("lineage"),
+                        fields.number("clusteredMs"),
+                        Boolean.parseBoolean(fields.text("shared")),
+                        fields.number("revision"),
+                        TlsIdentity.parse(fields.text("current")),
+                        next.isEmpty() ? null : TlsIdentity.parse(next)));
+    }
+}

@@ -1,0 +1,156 @@
+package io.waystation.transport.tls;
+
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.tls.CertificateIssuer;
+import io.waystation.spi.tls.TlsIdentity;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/** The files in {@code data/tls}, which only the node's user can read. Not thread-safe. */
+final class TlsDirectory {
+    /** The certificates that applications should trust. */
+    static final String AUTHORITIES = "ca.pem";
+
+    /** What the command line on this machine trusts; exists only while TLS is enabled. */
+    static final String LOCAL_TRUST = "local-trust.pem";
+
+    /** The certificates of all ports of this node, by which the command line recognizes its API. */
+    static final String PRESENTED = "presented.pem";
+
+    private static final Logger LOG = LoggerFactory.getLogger(TlsDirectory.class);
+    private static final String STATE = "cluster.properties";
+    private static final String IDENTITY = "node.pem";
+    private static final int AUTHORITY_DAYS = 3_650;
+    private static final int NODE_DAYS = 365;
+    private static final Duration RENEW_BEFORE = Duration.ofDays(90);
+
+    private final TlsSetup setup;
+    private final Path directory;
+    private @Nullable TlsIdentity issued;
+
+    TlsDirectory(TlsSetup setup) {
+        this.setup = setup;
+        directory = setup.directory();
+    }
+
+    @Nullable SharedState readState() {
+        try {
+            return Files.exists(directory.resolve(STATE)) ? SharedState.decode(read(STATE)) : null;
+        } catch (IOException | RuntimeException e) {
+            throw new WaystationException(
+                    WaystationException.Category.ERROR,
+                    "Cannot read %s (%s): run the release that wrote it, or copy the file from another node"
+                            .formatted(directory.resolve(STATE), e.getMessage()));
+        }
+    }
+
+    void writeState(@Nullable SharedState state) {
+        write(STATE, state == null ? "" : state.encode());
+    }
+
+    TlsIdentity createAuthority() {
+        // Distinct names let clients tell two generations apart during a rotation.
+        return issuer().authority(
+                        "Waystation cluster CA " + UUID.randomUUID().toString().substring(0, 8),
+                        AUTHORITY_DAYS);
+    }
+
+    /**
+     * Returns the node's identity, reissued if the CA or the host names changed or it expires soon.
+     */
+    TlsIdentity identity(TlsIdentity authority, Instant now) {
+        TlsIdentity identity = issued;
+        if (identity != null && isCurrent(identity, authority, now)) {
+            return identity;
+        }
+        Set<String> hosts = new TreeSet<>(setup.hosts().get());
+        String header = "# " + setup.node() + " " + hosts + "\n";
+        identity = stored(header);
+        if (identity == null || !isCurrent(identity, authority, now)) {
+            identity = issuer().issue(authority, setup.node().value(), hosts, NODE_DAYS);
+            write(IDENTITY, header + identity.pem());
+            LOG.info("Issued a TLS certificate for {}", hosts);
+        }
+        issued = identity;
+        return identity;
+    }
+
+    private static boolean isCurrent(TlsIdentity identity, TlsIdentity authority, Instant now) {
+        X509Certificate certificate = identity.certificate();
+        return identity.chain().contains(authority.certificate())
+                && now.isAfter(certificate.getNotBefore().toInstant())
+                && now.plus(RENEW_BEFORE).isBefore(certificate.getNotAfter().toInstant());
+    }
+
+    private @Nullable TlsIdentity stored(String header) {
+        try {
+            String text = read(IDENTITY);
+            return text.startsWith(header) ? TlsIdentity.parse(text) : null;
+        } catch (IOException | WaystationException e) {
+            LOG.warn(
+                    "Replacing the unreadable {}: {}", directory.resolve(IDENTITY), e.getMessage());
+            return null;
+        }
+    }
+
+    /** Replaces a file if its text differs; an empty text deletes it. */
+    void write(String name, String text) {
+        try {
+            if (text.isEmpty()) {
+                DurableFiles.delete(directory.resolve(name));
+            } else if (!text.equals(read(name))) {
+                DurableFiles.replace(created().resolve(name), text, permissions("rw-------"));
+            }
+        } catch (IOException e) {
+            throw unwritable(e);
+        }
+    }
+
+    private String read(String name) throws IOException {
+        Path file = directory.resolve(name);
+        return Files.exists(file)
+                ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                : "";
+    }
+
+    private CertificateIssuer issuer() {
+        return new CertificateIssuer(created());
+    }
+
+    private Path created() {
+        try {
+            Files.createDirectories(directory, permissions("rwx------"));
+            DurableFiles.fsync(directory.resolve(".."));
+            return directory;
+        } catch (IOException e) {
+            throw unwritable(e);
+        }
+    }
+
+    private WaystationException unwritable(IOException e) {
+        return new WaystationException(
+                WaystationException.Category.ERROR,
+                "Cannot write to %s (%s): check its owner and the free space"
+                        .formatted(directory, e));
+    }
+
+    private static FileAttribute<?> permissions(String text) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
+    }
+}

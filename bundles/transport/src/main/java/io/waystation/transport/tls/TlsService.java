@@ -1,0 +1,270 @@
+package io.waystation.transport.tls;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.tls.Pem;
+import io.waystation.spi.tls.TlsAdmin;
+import io.waystation.spi.tls.TlsContexts;
+import io.waystation.spi.tls.TlsFiles;
+import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.spi.tls.TlsPolicy;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+import javax.net.ssl.SSLContext;
+
+/**
+ * Derives the node's mode and certificate from its settings, the shared state and the reports of
+ * other nodes. Loads no cryptography while TLS is unused. Thread-safe: changes hold this object's
+ * lock, and readers use an immutable view.
+ */
+public final class TlsService implements NodeTls, AutoCloseable {
+    /** The transport connects this channel over encrypted links only: it carries the CA's key. */
+    public static final String CHANNEL = "tls";
+
+    private static final Logger LOG = LoggerFactory.getLogger(TlsService.class);
+    private static final long POLL_MS = 2_000;
+    private static final long STOP_MS = 5_000;
+
+    private final TlsSetup setup;
+    private final InstantSource clock;
+    private final TlsDirectory directory;
+    private final WatchedFiles<ConfiguredKeys> configured;
+    private final Map<String, WatchedFiles<TlsFiles.Content>> otherPorts =
+            new ConcurrentHashMap<>();
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("tls").daemon().factory());
+    private final TlsExchange exchange = new TlsExchange(this::wake);
+    private volatile TlsView view = TlsView.NONE;
+    private volatile @Nullable SSLContext context;
+    private volatile @Nullable TlsAdmin admin;
+    private volatile String problem = "";
+
+    /**
+     * Loads the files, and creates the CA and the node's certificate if they are needed.
+     *
+     * @throws WaystationException ({@code ERROR}) if a file is unusable
+     */
+    public TlsService(TlsSetup setup, InstantSource clock) {
+        this.setup = setup;
+        this.clock = clock;
+        directory = new TlsDirectory(setup);
+        configured = ConfiguredKeys.watch(setup, clock);
+        apply(directory.readState());
+    }
+
+    /** Starts the exchange with other nodes, and the polling of files and expiry. */
+    public void start(NodeTransport transport, ClusterFeatures features) {
+        admin = new ClusterTls(this, transport, features, exchange, clock);
+        exchange.open(transport);
+        var unused =
+                thread.scheduleWithFixedDelay(
+                        this::refresh, POLL_MS, POLL_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void wake() {
+        try {
+            thread.execute(this::refresh);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The TLS service has stopped");
+        }
+    }
+
+    synchronized void refresh() {
+        try {
+            configured.poll();
+            otherPorts.values().forEach(WatchedFiles::poll);
+            apply(exchange.mergeInto(view.state()));
+            problem = "";
+        } catch (RuntimeException e) {
+            String message = String.valueOf(e.getMessage());
+            if (!message.equals(problem) && !thread.isShutdown()) {
+                LOG.error(
+                        "Cannot update TLS; the previous configuration stays in use: {}", message);
+            }
+            problem = message;
+        }
+        exchange.announce(ownReport(), view.state());
+    }
+
+    /** Applies an operator's change, creating the state first if there is none. */
+    synchronized void change(UnaryOperator<SharedState> change) {
+        SharedState state = exchange.mergeInto(view.state());
+        apply(change.apply(state == null ? SharedState.initial(createAuthority()) : state));
+        exchange.announce(ownReport(), view.state());
+    }
+
+    private void apply(@Nullable SharedState wanted) {
+        Map<NodeId, NodeReport> reports = exchange.reports();
+        TlsPolicy mode = mode(wanted, reports.values());
+        boolean isEnabled = mode != TlsPolicy.DISABLED;
+        SharedState state =
+                wanted == null && isEnabled ? SharedState.initial(createAuthority()) : wanted;
+        if (state != null && !setup.isStandalone()) {
+            state = state.with(state.authority().clustered(clock.millis()));
+        }
+        TlsIdentity identity = configured.get().identity();
+        if (identity == null && state != null && isEnabled) {
+            identity = directory.identity(state.authority().current(), clock.instant());
+        }
+        reports.put(setup.node(), report(mode, identity));
+        publish(new TlsView(mode, state, identity, reports, configured.get().trust()));
+    }
+
+    /** A node whose settings require TLS must be able to reach the ports of all others with it. */
+    private TlsPolicy mode(@Nullable SharedState state, Collection<NodeReport> others) {
+        TlsPolicy mode = state == null ? setup.minimum() : setup.minimum().atLeast(state.mode());
+        for (NodeReport other : others) {
+            if (other.minimum() != TlsPolicy.DISABLED) {
+                return mode.atLeast(TlsPolicy.PERMISSIVE);
+            }
+        }
+        return mode;
+    }
+
+    private void publish(TlsView next) {
+        if (!Objects.equals(next.state(), view.state())) {
+            directory.writeState(next.state());
+        }
+        boolean isEnabled = next.mode() != TlsPolicy.DISABLED;
+        directory.write(
+                TlsDirectory.AUTHORITIES,
+                next.identity() == null ? "" : Pem.of(next.authorities()));
+        directory.write(TlsDirectory.LOCAL_TRUST, isEnabled ? Pem.of(next.trusted()) : "");
+        directory.write(
+                TlsDirectory.PRESENTED,
+                Pem.of(
+                        report(next.mode(), next.identity()).chains().values().stream()
+                                .map(List::getFirst)
+                                .toList()));
+        if (next.mode() != view.mode()) {
+            LOG.info("TLS is {}", next.mode().label());
+        }
+        view = next;
+    }
+
+    NodeReport ownReport() {
+        TlsView now = view;
+        return report(now.mode(), now.identity());
+    }
+
+    private NodeReport report(TlsPolicy mode, @Nullable TlsIdentity identity) {
+        Map<String, List<X509Certificate>> chains = new TreeMap<>();
+        List<String> problems = new ArrayList<>(List.of(problem, configured.problem()));
+        if (identity != null) {
+            chains.put(
+                    setup.certificate() == null ? NodeReport.ISSUED : NodeReport.CONFIGURED,
+                    identity.chain());
+        }
+        otherPorts.forEach(
+                (setting, files) -> {
+                    chains.put(setting, files.get().identity().chain());
+                    problems.add(files.problem());
+                });
+        problems.removeIf(String::isEmpty);
+        return new NodeReport(setup.minimum(), mode, chains, String.join("; ", problems));
+    }
+
+    TlsView view() {
+        return view;
+    }
+
+    synchronized TlsIdentity createAuthority() {
+        return directory.createAuthority();
+    }
+
+    synchronized void discardStoredState() {
+        Check.input(setup.isStandalone(), "This node already belongs to a cluster");
+        directory.writeState(null);
+    }
+
+    /** Returns how connections between nodes are secured. */
+    public PeerTls peers() {
+        return new PeerTls(this, chain -> configured.get().rejection(chain));
+    }
+
+    @Override
+    public boolean isEnabled() {
+        return view.mode() != TlsPolicy.DISABLED;
+    }
+
+    @Override
+    public boolean isEnforced() {
+        return view.mode() == TlsPolicy.ENFORCING;
+    }
+
+    @Override
+    public SSLContext context() {
+        SSLContext created = context;
+        if (created == null) {
+            // Racing threads create equivalent contexts.
+            created = TlsContexts.create(this::identity, () -> view.trusted());
+            context = created;
+        }
+        return created;
+    }
+
+    @Override
+    public Optional<TlsIdentity> identity() {
+        return Optional.ofNullable(view.identity());
+    }
+
+    @Override
+    public Supplier<TlsFiles.Content> watch(String setting, TlsFiles files) {
+        WatchedFiles<TlsFiles.Content> watched =
+                new WatchedFiles<>(
+                        files.paths(),
+                        () -> files.read(setting),
+                        () -> {
+                            TlsFiles.Content content = files.read(setting);
+                            content.identity()
+                                    .requireValid(
+                                            setting + " " + files.certificate(), clock.instant());
+                            return content;
+                        });
+        otherPorts.put(setting, watched);
+        refresh();
+        return watched;
+    }
+
+    @Override
+    public TlsAdmin admin() {
+        return Objects.requireNonNull(admin, "The TLS service has not started");
+    }
+
+    @Override
+    public void close() {
+        exchange.close();
+        thread.shutdownNow();
+        try {
+            if (!thread.awaitTermination(STOP_MS, TimeUnit.MILLISECONDS)) {
+                LOG.warn("The TLS service is still running after shutdown");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.waystation.transport.tls;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.spi.tls.TlsPolicy;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.cert.X509Certificate;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What is in effect on this node; replaced as a whole, so that handshakes need no lock.
+ *
+ * @param reports the last one of each node, including this one
+ * @param trust the certificates in {@code tls.trust}
+ */
+record TlsView(
+        TlsPolicy mode,
+        @Nullable SharedState state,
+        @Nullable TlsIdentity identity,
+        Map<NodeId, NodeReport> reports,
+        List<X509Certificate> trust) {
+    static final TlsView NONE = new TlsView(TlsPolicy.DISABLED, null, null, Map.of(), List.of());
+
+    /** Returns what applications should trust. */
+    List<X509Certificate> authorities() {
+        Set<X509Certificate> all = new LinkedHashSet<>();
+        if (state != null && reports.values().stream().anyMatch(NodeReport::usesClusterAuthority)) {
+            all.addAll(state.authority().roots());
+        }
+        all.addAll(trust);
+        reports.values().stream()
+                .filter(report -> !report.usesClusterAuthority())
+                .forEach(report -> all.add(report.presented().getLast()));
+        return List.copyOf(all);
+    }
+
+    /** Returns what the node trusts as a client. Reported certificates are valid under any name. */
+    List<X509Certificate> trusted() {
+        return Stream.concat(
+                        authorities().stream(),
+                        reports.values().stream()
+                                .flatMap(report -> report.presented().stream().limit(1)))
+                .distinct()
+                .toList();
+    }
+}
