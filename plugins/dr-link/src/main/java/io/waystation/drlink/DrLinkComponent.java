@@ -7,6 +7,7 @@ import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteGroups;
+import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -84,7 +85,8 @@ public final class DrLinkComponent {
     }
 
     @Activate
-    public DrLinkComponent(Settings settings, BundleContext context) {
+    public DrLinkComponent(
+            Settings settings, BundleContext context, @Reference NodeTransport transport) {
         if (settings.dr_nodes().length == 0 && !settings.dr_site().equals(LinkOptions.WITNESS)) {
             link = null;
             registration = null;
@@ -92,7 +94,8 @@ public final class DrLinkComponent {
         }
         Path data = Path.of(settings.data_folder());
         LinkKeys keys =
-                LinkKeys.load(
+                LinkKeys.watch(
+                        transport.tls(),
                         data.resolveSibling(settings.dr_tls_keystore()),
                         data.resolveSibling(settings.dr_tls_passwordFile()));
         link =

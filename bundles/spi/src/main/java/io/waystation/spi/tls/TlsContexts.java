@@ -34,7 +34,7 @@ public final class TlsContexts {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    new KeyManager[] {new RotatingKeyManager(identity)},
+                    new KeyManager[] {new RotatingKeys(identity)},
                     new TrustManager[] {trust},
                     null);
             context.getServerSessionContext().setSessionTimeout(SESSION_TIMEOUT_S);
@@ -50,6 +50,6 @@ public final class TlsContexts {
      * any other against the listed ones as authorities.
      */
     public static X509TrustManager trustManager(Supplier<List<X509Certificate>> trusted) {
-        return new RotatingTrustManager(trusted);
+        return new RotatingTrust(trusted);
     }
 }

@@ -136,7 +136,8 @@ class LayersTest {
                     .ignoreDependency(
                             JavaClass.Predicates.resideInAnyPackage(
                                     "io.waystation.webapp..", "io.waystation.drill.."),
-                            JavaClass.Predicates.resideInAPackage("io.waystation.spi.file"));
+                            JavaClass.Predicates.resideInAnyPackage(
+                                    "io.waystation.spi.file", "io.waystation.spi.tls"));
 
     /**
      * The journal has its own file layer for power-cut tests; Java 8 clients cannot use the SPI.
@@ -162,6 +163,7 @@ class LayersTest {
                     .resideInAnyPackage(
                             "io.waystation.spi..",
                             "java..",
+                            "javax..",
                             "org.jspecify.annotations..",
                             "org.osgi.annotation..");
 

@@ -17,7 +17,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /** Presents whichever identity is current when a handshake starts. Thread-safe. */
-final class RotatingKeyManager extends X509ExtendedKeyManager {
+final class RotatingKeys extends X509ExtendedKeyManager {
     private final Supplier<Optional<TlsIdentity>> current;
 
     /** A handshake fetches key and chain separately, so the previous identity stays available. */
@@ -25,7 +25,7 @@ final class RotatingKeyManager extends X509ExtendedKeyManager {
 
     private long generation;
 
-    RotatingKeyManager(Supplier<Optional<TlsIdentity>> current) {
+    RotatingKeys(Supplier<Optional<TlsIdentity>> current) {
         this.current = current;
     }
 

@@ -14,14 +14,14 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Validates a peer against the certificates that are trusted at that moment. Thread-safe. */
-final class RotatingTrustManager extends X509ExtendedTrustManager {
+final class RotatingTrust extends X509ExtendedTrustManager {
     private final Supplier<List<X509Certificate>> trusted;
 
     private interface Validation {
         void run(X509ExtendedTrustManager pkix) throws CertificateException;
     }
 
-    RotatingTrustManager(Supplier<List<X509Certificate>> trusted) {
+    RotatingTrust(Supplier<List<X509Certificate>> trusted) {
         this.trusted = trusted;
     }
 
