@@ -13,6 +13,8 @@ import io.waystation.drill.cluster.ReplicaStatus;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -63,6 +65,7 @@ public final class Drill {
     private final RandomGenerator random;
     private final Aim aim;
     private final Harm harm;
+    private final @Nullable SiteFaults sites;
     private final Patience patience;
     private final History history = new History();
     private final List<Round> rounds = new ArrayList<>();
@@ -89,6 +92,10 @@ public final class Drill {
         patience = new Patience(progress);
         random = RandomGeneratorFactory.of("L64X128MixRandom").create(options.seed());
         aim = new Aim(cluster, random, RECOVERY_LIMIT);
+        sites =
+                options.faults().getFirst().isOfSites()
+                        ? new SiteFaults(cluster, patience, START_LIMIT)
+                        : null;
         boolean isCut = options.faults().stream().anyMatch(Fault::isOfNetwork);
         harm = new Harm(cluster, patience, START_LIMIT, isCut ? cluster.cables() : null);
     }
@@ -109,14 +116,24 @@ public final class Drill {
                     patience.say("time limit reached after " + i + " rounds");
                     break;
                 }
-                // As a cluster does by itself when nothing has happened for some minutes.
-                cluster.spreadMasters(RECOVERY_LIMIT);
-                round(i, options.faults().get(i % options.faults().size()));
+                Fault fault = options.faults().get(i % options.faults().size());
+                if (sites == null) {
+                    // As a cluster does by itself when nothing has happened for some minutes.
+                    cluster.spreadMasters(RECOVERY_LIMIT);
+                    round(i, fault);
+                } else {
+                    siteRound(sites, i, fault);
+                }
                 cluster.awaitInSync(RECOVERY_LIMIT);
             }
             awaitAcknowledged(QUIET_MS_MAX);
             load.endSending();
             patience.say("the load has ended; reading everything back");
+            if (sites != null) {
+                history.quarantined(sites.quarantined(TOPIC));
+                patience.say(
+                        history.quarantined().size() + " messages of lost sites are in quarantine");
+            }
             awaitReceived();
             compareStates();
             return report(new ReadBack(client.puller("drill-reader"), TOPIC).all());
@@ -177,6 +194,21 @@ public final class Drill {
         harm.end(fault, node);
         awaitSends(round);
         patience.say("sends resumed after " + stopMs(round) + " ms");
+    }
+
+    private void siteRound(SiteFaults faults, int index, Fault fault) {
+        awaitAcknowledged(random.nextInt(QUIET_MS_MIN, QUIET_MS_MAX));
+        String site = faults.primary();
+        patience.say(
+                "round %d of %d: %s at site %s"
+                        .formatted(index + 1, options.rounds(), fault.word(), site));
+        Set<String> groups = groupsOn("", cluster.status());
+        long beganNs = System.nanoTime();
+        faults.begin(fault);
+        Round round = new Round(fault, site, groups, beganNs, System.nanoTime());
+        rounds.add(round);
+        awaitSends(round);
+        faults.end(fault);
     }
 
     /** Groups with a replica there. */
@@ -293,7 +325,12 @@ public final class Drill {
         List<Seen> received = history.received();
         longest.put("consuming", Stop.longestGapMs(received.stream().mapToLong(Seen::atNs)));
         Verdict verdict =
-                HistoryChecker.check(history.sends(), received, stored, Load.ordered())
+                HistoryChecker.check(
+                                history.sends(),
+                                received,
+                                stored,
+                                Load.ordered(),
+                                history.quarantined())
                         .with(Violation.ELECTED, elections)
                         .with(Violation.SILENT, silences)
                         .with(Violation.STATES_DIFFER, differences);

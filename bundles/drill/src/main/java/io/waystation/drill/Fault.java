@@ -16,7 +16,12 @@ public enum Fault {
     DEAF("deaf", "like cut, for incoming traffic only"),
     CUT_CONTROLLER("cut-controller", "like cut, only towards nodes without its groups"),
     FLAP("flap", "a master's connections fail and recover every 0.5 s for 10 s"),
-    RESTART_ALL("restart-all", "kill -9 of all nodes, which are started again");
+    RESTART_ALL("restart-all", "kill -9 of all nodes, which are started again"),
+    SWITCHOVER("switchover", "the primary role moves to the other site"),
+    SITE_KILL("site-kill", "kill -9 of all nodes of the primary site"),
+    SITE_CUT("site-cut", "the primary site is cut off from the mirror and the witness"),
+    LINK_CUT("link-cut", "the link between the sites is cut for 15 s: no failover may happen"),
+    WITNESS_CUT("witness-cut", "the same between the primary site and the witness");
 
     private final String word;
     private final String text;
@@ -34,6 +39,14 @@ public enum Fault {
     /** In words. */
     public String text() {
         return text;
+    }
+
+    /** Returns whether it needs two sites and a witness. */
+    public boolean isOfSites() {
+        return switch (this) {
+            case SWITCHOVER, SITE_KILL, SITE_CUT, LINK_CUT, WITNESS_CUT -> true;
+            default -> false;
+        };
     }
 
     /** Whether it needs connections that can be cut. */

@@ -53,6 +53,7 @@ final class Harm {
             case DEAF -> cables().cut(node, others, EnumSet.of(Direction.BACKWARD));
             case CUT_CONTROLLER -> cables().cut(node, strangers(node), BOTH_WAYS);
             case RESTART_ALL -> cluster.killAll();
+            default -> throw new IllegalArgumentException(fault.word() + " is not a node fault");
         }
     }
 
@@ -74,6 +75,7 @@ final class Harm {
             }
             case FLAP -> flap(node);
             case RESTART_ALL -> cluster.start(startLimit);
+            default -> throw new IllegalArgumentException(fault.word() + " is not a node fault");
         }
     }
 

@@ -20,6 +20,7 @@ public final class History {
     private final Map<Label, Send> sends = new ConcurrentHashMap<>();
     private final Queue<Seen> received = new ConcurrentLinkedQueue<>();
     private final Set<Label> receivedLabels = ConcurrentHashMap.newKeySet();
+    private volatile Set<Seen> quarantined = Set.of();
     private final AtomicLong acknowledged = new AtomicLong();
 
     /** Whether there is room for more sends. */
@@ -44,6 +45,16 @@ public final class History {
     void received(Seen seen) {
         received.add(seen);
         receivedLabels.add(seen.label());
+    }
+
+    /** Records what site failovers have moved to quarantine; consumers need not receive it. */
+    void quarantined(Set<Seen> messages) {
+        quarantined = messages;
+        messages.forEach(seen -> receivedLabels.add(seen.label()));
+    }
+
+    Set<Seen> quarantined() {
+        return quarantined;
     }
 
     long acknowledgedCount() {

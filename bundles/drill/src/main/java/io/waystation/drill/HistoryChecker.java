@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Judges a history. Knows nothing but it: no clock, no cluster, no thread. */
 final class HistoryChecker {
@@ -43,10 +44,27 @@ final class HistoryChecker {
      */
     static Verdict check(
             Collection<Send> sends, List<Seen> received, List<Seen> stored, Set<String> ordered) {
-        HistoryChecker checker = new HistoryChecker(sends, received, stored, ordered);
+        return check(sends, received, stored, ordered, Set.of());
+    }
+
+    /**
+     * Also accepts messages that a site failover has quarantined, though no consumer received them.
+     */
+    static Verdict check(
+            Collection<Send> sends,
+            List<Seen> received,
+            List<Seen> stored,
+            Set<String> ordered,
+            Set<Seen> quarantined) {
+        HistoryChecker checker =
+                new HistoryChecker(
+                        sends,
+                        received,
+                        Stream.concat(quarantined.stream(), stored.stream()).toList(),
+                        ordered);
         checker.checkAcknowledged();
         checker.checkOrder();
-        checker.checkReceived();
+        checker.checkReceived(quarantined);
         return checker.verdict(checker.checkCopies());
     }
 
@@ -111,10 +129,13 @@ final class HistoryChecker {
         return place == null ? -1 : place.offset();
     }
 
-    private void checkReceived() {
+    private void checkReceived(Set<Seen> quarantined) {
         Map<Place, Label> byPlace = new HashMap<>();
         stored.forEach(seen -> byPlace.put(seen.place(), seen.label()));
-        Set<Label> labels = received.stream().map(Seen::label).collect(Collectors.toSet());
+        Set<Label> labels =
+                Stream.concat(received.stream(), quarantined.stream())
+                        .map(Seen::label)
+                        .collect(Collectors.toSet());
         for (Seen seen : received) {
             Label now = byPlace.get(seen.place());
             if (!seen.label().equals(now)) {

@@ -130,7 +130,7 @@ final class GroupLink implements AutoCloseable {
                         && own.committed().position() == 0;
         if ((master.isPresent() && !isAboutToLink) || epoch > own.epoch().number()) {
             boolean serves = isSameLog && master.filter(Sighting::isPrimary).isPresent();
-            authority.observe(epoch, serves ? peer.address() : "");
+            authority.observe(epoch, serves ? peer.address() : "", known.get().node().zone());
         }
     }
 

@@ -103,7 +103,9 @@ record Switchover(LinkContext context) {
                                         context.name(),
                                         mirror.node().site(),
                                         context.options().site()));
-        context.group().authority().observe(epoch, taken.isMaster() ? taken.address() : "");
+        context.group()
+                .authority()
+                .observe(epoch, taken.isMaster() ? taken.address() : "", mirror.node().zone());
     }
 
     private SiteStatus await(Sighting mirror, Predicate<SiteStatus> condition, String failure) {

@@ -105,7 +105,9 @@ public final class RoutePublisher {
                         options.cluster(),
                         options.group(),
                         options.node(),
-                        options.zone(),
+                        brokerAddress.equals(address)
+                                ? options.zone()
+                                : engine.site().fence().primaryZone(),
                         brokerId,
                         brokerAddress,
                         term));

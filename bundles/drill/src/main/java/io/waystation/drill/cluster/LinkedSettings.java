@@ -22,6 +22,7 @@ record LinkedSettings(ClusterFile cluster) {
             return inSite(node, new ClusterPlan(1, 1, ClusterPlan.SINGLE, settings));
         }
         settings.put("dr.site", node.site());
+        settings.put("node.zone", node.site());
         settings.put("dr.primary", plan.sites().names().getFirst());
         settings.put(
                 "dr.nodes",
@@ -50,7 +51,7 @@ record LinkedSettings(ClusterFile cluster) {
         return node.host() + ":" + port(node);
     }
 
-    private int port(ClusterNode node) {
+    int port(ClusterNode node) {
         return node.brokerPort() + cluster.plan().groups();
     }
 }

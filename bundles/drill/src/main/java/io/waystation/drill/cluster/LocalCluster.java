@@ -46,6 +46,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private volatile ClusterFile file;
     private @Nullable Cables cables;
+    private @Nullable SiteControl sites;
 
     private LocalCluster(Path folder, ClusterFile file, Launch launch, Consumer<String> progress) {
         this.folder = folder;
@@ -124,6 +125,17 @@ public final class LocalCluster implements AutoCloseable {
             cables = new Relays(file.nodes());
         }
         return cables;
+    }
+
+    /**
+     * Returns control over the two sites, which ends with this object. Call it before their first
+     * start.
+     */
+    public SiteControl sites() {
+        if (sites == null) {
+            sites = new SiteControl(file);
+        }
+        return sites;
     }
 
     private static void prepare(ClusterNode node, String settings) {
@@ -442,6 +454,9 @@ public final class LocalCluster implements AutoCloseable {
     @Override
     public void close() {
         reader.close();
+        if (sites != null) {
+            sites.close();
+        }
 
         if (cables != null) {
             cables.close();

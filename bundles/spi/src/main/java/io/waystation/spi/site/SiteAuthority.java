@@ -35,8 +35,9 @@ public interface SiteAuthority {
      *
      * @param epoch number of the other site's epoch
      * @param primaryAddress where clients reach its master if it is the primary; otherwise empty
+     * @param primaryZone that master's zone, which local-first routes need
      */
-    void observe(int epoch, String primaryAddress);
+    void observe(int epoch, String primaryAddress, String primaryZone);
 
     /** Replaces the permit. With a witness configured, a primary writes only while it has one. */
     void permit(Permit permit);

@@ -54,6 +54,21 @@ final class DrillTest {
         check("raft", "kill-master,kill", 2, false);
     }
 
+    @Test
+    @Tag("full")
+    void whatSiteFaultsLoseIsInQuarantine() throws Exception {
+        JsonNode report =
+                drill(
+                        false,
+                        "--nodes=1",
+                        "--strategy=single",
+                        "--rate=40",
+                        "--faults=switchover,site-cut,site-kill,link-cut,witness-cut",
+                        "--rounds=5");
+        assertEquals(5, report.get("stops").size());
+        assertEquals(0, report.at("/violations/lost").asLong(), report::toPrettyString);
+    }
+
     private static void check(String strategy, String usualFaults, int usualRounds, boolean isApart)
             throws Exception {
         int rounds = Integer.getInteger("drill.rounds", usualRounds);

@@ -42,8 +42,8 @@ final class SiteCommands implements SiteAuthority {
     }
 
     @Override
-    public void observe(int epoch, String primaryAddress) {
-        post(() -> fence.observe(epoch, primaryAddress));
+    public void observe(int epoch, String primaryAddress, String primaryZone) {
+        post(() -> fence.observe(epoch, primaryAddress, primaryZone));
     }
 
     @Override

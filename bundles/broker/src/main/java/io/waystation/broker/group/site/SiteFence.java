@@ -20,7 +20,7 @@ public final class SiteFence {
     private final NodeClock clock;
     private final BooleanSupplier isMaster;
     private volatile SiteSetup setup = SiteSetup.NONE;
-    private volatile Peer peer = new Peer(0, "");
+    private volatile Peer peer = new Peer(0, "", "");
     private volatile SiteAuthority.Permit permit = new SiteAuthority.Permit(-1, 0, 0);
     private volatile boolean isWaitingForPeer;
     private volatile long waitUntilNs;
@@ -29,7 +29,7 @@ public final class SiteFence {
 
     private record ReadLease(int epoch, long untilNs) {}
 
-    private record Peer(int epoch, String primaryAddress) {}
+    private record Peer(int epoch, String primaryAddress, String primaryZone) {}
 
     SiteFence(SiteState state, NodeClock clock, BooleanSupplier isMaster) {
         this.isMaster = isMaster;
@@ -86,6 +86,11 @@ public final class SiteFence {
     public String primaryAddress() {
         Peer known = peer;
         return !isOwner() && known.epoch >= state.epoch().number() ? known.primaryAddress : "";
+    }
+
+    /** Returns the zone of the master at {@link #primaryAddress}. */
+    public String primaryZone() {
+        return peer.primaryZone;
     }
 
     /** Returns why clients may not read here, or null if they may. */
@@ -164,9 +169,9 @@ public final class SiteFence {
         return held.epoch() == state.epoch().number() ? held.bytesLimit() : Long.MAX_VALUE;
     }
 
-    void observe(int epoch, String primaryAddress) {
+    void observe(int epoch, String primaryAddress, String primaryZone) {
         if (epoch > peer.epoch || (epoch == peer.epoch && !primaryAddress.isEmpty())) {
-            peer = new Peer(epoch, primaryAddress);
+            peer = new Peer(epoch, primaryAddress, primaryZone);
         }
         endStartupWait();
     }

@@ -6,6 +6,7 @@ import io.waystation.drill.DrillReport;
 import io.waystation.drill.Fault;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.SiteLayout;
 import io.waystation.launcher.cli.SettingOptions;
 import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.StartException;
@@ -41,7 +42,8 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
             description = {
                 "Faults to inject in turn: kill and cut (a master that is the controller leader),",
                 "kill-master (any other master), kill-slave, stop, pause, stall, mute, deaf,",
-                "cut-controller, flap, restart-all",
+                "cut-controller, flap, restart-all; or, on two sites with a witness,",
+                "switchover, site-kill, site-cut, link-cut, witness-cut",
                 "(${DEFAULT-VALUE})."
             })
     private List<String> faults = List.of();
@@ -119,6 +121,10 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
             throw new IllegalArgumentException(
                     "--keep cannot be combined with --apart or network faults");
         }
+        if (hasSites() && (keep || apart || !chosen().stream().allMatch(Fault::isOfSites))) {
+            throw new IllegalArgumentException(
+                    "Site faults cannot be combined with other faults, --keep or --apart");
+        }
         Path program = Installation.find().script();
         return apart
                 ? LocalCluster.createApart(folder(), plan(), program, progress())
@@ -129,8 +135,17 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
         return faults.stream().map(Fault::of).toList();
     }
 
+    private boolean hasSites() {
+        return chosen().stream().anyMatch(Fault::isOfSites);
+    }
+
     private ClusterPlan plan() {
-        return new ClusterPlan(nodes, groups, strategy, settings.overrides());
+        return new ClusterPlan(
+                nodes,
+                groups,
+                strategy,
+                settings.overrides(),
+                hasSites() ? SiteLayout.TWO_AND_WITNESS : SiteLayout.ONE);
     }
 
     @Override

@@ -1,0 +1,100 @@
+package io.waystation.drill.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.drill.api.ApiClient;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * Operates the two sites of a local cluster that has a witness, and cuts the lines between them.
+ * Not thread-safe.
+ */
+public final class SiteControl implements AutoCloseable {
+    private final ClusterFile cluster;
+    private final SiteRelays relays;
+
+    SiteControl(ClusterFile cluster) {
+        this.cluster = cluster;
+        this.relays = new SiteRelays(cluster);
+    }
+
+    /** Returns the name of the other site. */
+    public static String other(String site) {
+        return site.equals("a") ? "b" : "a";
+    }
+
+    /** Returns the names of a site's nodes. */
+    public List<String> nodes(String site) {
+        return cluster.nodes().stream()
+                .filter(node -> node.site().equals(site))
+                .map(ClusterNode::name)
+                .toList();
+    }
+
+    /** Returns each group's primary site and epoch, such as {@code a 1}, as one site sees them. */
+    public List<String> epochs(String seenFrom) {
+        try (ApiClient api = api(seenFrom)) {
+            return api.get("/dr")
+                    .valueStream()
+                    .map(link -> link.path("primary").asText() + " " + link.path("epoch").asInt())
+                    .toList();
+        }
+    }
+
+    /** Makes a site the primary of all groups. */
+    public void switchOver(String site) {
+        try (ApiClient api = api(site)) {
+            JsonNode unused = api.post("/dr/switchover", Map.of("to", site));
+        }
+    }
+
+    /** Cuts the line between the sites. */
+    public void cutLink() {
+        relays.cut("a", "b");
+    }
+
+    /** Cuts the line between a site and the witness. */
+    public void cutWitness(String site) {
+        relays.cut(site, SiteLayout.WITNESS_NODE);
+    }
+
+    /** Restores all lines. */
+    public void heal() {
+        relays.heal();
+    }
+
+    /** Visits the quarantined messages of a site's nodes, each with the name of its group. */
+    public void visitQuarantine(String site, BiConsumer<String, JsonNode> visitor) {
+        for (String node : nodes(site)) {
+            try (ApiClient api = cluster.node(node).api()) {
+                for (JsonNode tail : api.get("/quarantine")) {
+                    String path =
+                            "/quarantine/"
+                                    + ApiClient.encoded(tail.path("id").asText())
+                                    + "/messages?from=";
+                    for (long next = 0; next >= 0; ) {
+                        JsonNode page = api.get(path + next);
+                        page.path("messages")
+                                .forEach(
+                                        message ->
+                                                visitor.accept(
+                                                        tail.path("group").asText(), message));
+                        next = page.path("next").asLong(-1);
+                    }
+                }
+            }
+        }
+    }
+
+    private ApiClient api(String site) {
+        return cluster.node(nodes(site).getFirst()).api();
+    }
+
+    @Override
+    public void close() {
+        relays.close();
+    }
+}
