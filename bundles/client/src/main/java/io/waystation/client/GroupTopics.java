@@ -108,6 +108,17 @@ public final class GroupTopics {
         return left;
     }
 
+    /** Returns the group's drain status. Waystation only. */
+    public DrainStatus drainStatus() {
+        return admin.ask(
+                master,
+                Admin.request(RequestCode.GET_BROKER_RUNTIME_INFO).add("drainStatus", true),
+                response ->
+                        new DrainStatus(
+                                response.optionalBoolean("draining", false),
+                                response.optionalBoolean("jmsData", false)));
+    }
+
     private Map<MessageQueue, TopicOffset> queues(String topic) {
         return Admin.orIfAbsent(
                 () ->

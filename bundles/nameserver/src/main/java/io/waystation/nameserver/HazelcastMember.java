@@ -13,13 +13,14 @@ import com.hazelcast.instance.impl.DefaultNodeExtension;
 import com.hazelcast.instance.impl.HazelcastInstanceFactory;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeExtension;
+import com.hazelcast.internal.cluster.Joiner;
+import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.nio.MemberSocketInterceptor;
-
-import io.netty.util.NetUtil;
 
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -110,13 +111,13 @@ final class HazelcastMember {
 
     private static void network(NetworkConfig network, MemberOptions options) {
         network.setPort(options.port()).setPortAutoIncrement(false);
-        network.setPublicAddress(NetUtil.toSocketAddressString(options.host(), options.port()));
+        network.setPublicAddress(options.publicAddress());
         JoinConfig join = network.getJoin();
         join.getAutoDetectionConfig().setEnabled(false);
         join.getMulticastConfig().setEnabled(false);
         join.getTcpIpConfig()
                 .setEnabled(true)
-                .setMembers(options.members())
+                .setMembers(options.members().get())
                 .setConnectionTimeoutSeconds(SEARCH_S);
         if (!options.secret().isEmpty()) {
             network.setSocketInterceptorConfig(
@@ -151,6 +152,20 @@ final class HazelcastMember {
 
         Context(MemberOptions options) {
             this.options = options;
+        }
+
+        /**
+         * Hazelcast calls the joiner for addresses at the start and in each search for other
+         * partitions.
+         */
+        @Override
+        public Joiner createJoiner(Node node) {
+            return new TcpIpJoiner(node) {
+                @Override
+                protected Collection<String> getMembers() {
+                    return options.members().get();
+                }
+            };
         }
 
         @Override

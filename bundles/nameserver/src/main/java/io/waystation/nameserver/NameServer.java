@@ -1,5 +1,6 @@
 package io.waystation.nameserver;
 
+import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.route.ClientZones;
@@ -18,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** A name server on its port, until it is closed. Thread-safe. */
 final class NameServer implements AutoCloseable {
@@ -111,7 +113,7 @@ final class NameServer implements AutoCloseable {
                     "The name server cannot join the others through hazelcast.port "
                             + others.port()
                             + " on "
-                            + others.host()
+                            + others.bindHost()
                             + ": "
                             + e.getMessage(),
                     e);
@@ -158,6 +160,11 @@ final class NameServer implements AutoCloseable {
                             + e.getMessage(),
                     e);
         }
+    }
+
+    /** Sets which groups are withheld from producers because they are being deleted. */
+    void withhold(Predicate<GroupName> isDraining) {
+        table.withhold(isDraining);
     }
 
     /** Where brokers publish. */

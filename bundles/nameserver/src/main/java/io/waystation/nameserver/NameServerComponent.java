@@ -7,6 +7,8 @@ import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.route.ClientNetworks;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.topology.NodeInfo;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.framework.BundleContext;
@@ -50,6 +52,8 @@ public final class NameServerComponent {
         /** 0 = choose one. */
         int nameserver_port() default 9876;
 
+        int nameserver_advertisedPort();
+
         String node_id() default "node-1";
 
         /** Also of clients of which nothing else is known. */
@@ -80,6 +84,7 @@ public final class NameServerComponent {
     public NameServerComponent(
             Settings settings,
             BundleContext context,
+            @Reference ClusterTopology topology,
             @Reference ClientNetworks networks,
             @Reference ClientAccess access,
             @Reference NodeTransport transport) {
@@ -89,12 +94,17 @@ public final class NameServerComponent {
         server =
                 NameServer.start(
                         address,
-                        isAlone ? null : others(settings),
+                        isAlone ? null : others(settings, topology),
                         new ClientZones(settings.node_zone(), networks),
                         new KvConfig(Path.of(settings.data_folder(), "nameserver-kv")),
                         new PortSecurity(transport.tls(), access));
+        server.withhold(group -> topology.current().isDraining(group));
+        int port =
+                settings.nameserver_advertisedPort() == 0
+                        ? server.port()
+                        : settings.nameserver_advertisedPort();
         String advertised = settings.advertised_address();
-        String endpoint = (advertised.isEmpty() ? host : advertised) + ":" + server.port();
+        String endpoint = (advertised.isEmpty() ? host : advertised) + ":" + port;
         Map<String, Object> readiness =
                 Map.of("waystation.role", "nameserver", "waystation.endpoint", endpoint);
         registration =
@@ -105,21 +115,15 @@ public final class NameServerComponent {
         LOG.info("Name server answers at {}", endpoint);
     }
 
-    private static MemberOptions others(Settings settings) {
+    private static MemberOptions others(Settings settings, ClusterTopology topology) {
         InetAddress bind = new InetSocketAddress(settings.bind_address(), 0).getAddress();
-        // Members that are listed by their bind addresses meet there, not where clients connect.
-        boolean isListedAsBound =
-                members(settings)
-                        .contains(settings.bind_address() + ":" + settings.hazelcast_port());
-        String host =
-                isListedAsBound || settings.advertised_address().isEmpty()
-                        ? settings.bind_address()
-                        : settings.advertised_address();
+        NodeInfo.Endpoints own = topology.self().endpoints();
+        List<String> seeds = members(settings);
         if (settings.cluster_secret().isEmpty() && (bind == null || !bind.isLoopbackAddress())) {
             throw new WaystationException(
                     Category.ERROR,
                     "Name servers that meet at "
-                            + host
+                            + own.host()
                             + " need a secret of their own: set cluster.secret, the same on each"
                             + " node");
         }
@@ -127,9 +131,9 @@ public final class NameServerComponent {
                 new NodeId(settings.node_id()),
                 settings.cluster_name(),
                 settings.bind_address(),
-                host,
+                own.routeExchange().isEmpty() ? own.host() : own.routeExchange(),
                 settings.hazelcast_port(),
-                members(settings),
+                () -> topology.current().routeExchanges(seeds),
                 settings.cluster_secret());
     }
 

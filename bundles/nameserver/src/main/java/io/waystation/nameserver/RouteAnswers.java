@@ -238,7 +238,9 @@ final class RouteAnswers {
 
     private int permissions(GroupRoute group, TopicRoute topic) {
         int all = topic.permissions() & TOLD;
-        return permissions.isWiped(group.group().value()) ? all & ~QueueData.PERM_WRITE : all;
+        return permissions.isWiped(group.group().value()) || table.isWithheld(group.group())
+                ? all & ~QueueData.PERM_WRITE
+                : all;
     }
 
     /** Returns whether another site may have taken over without this name server knowing. */

@@ -30,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -57,7 +58,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
 
     private final RouteTable table;
     private final NodeId node;
-    private final int membersExpected;
+    private final Supplier<List<String>> members;
     private final HazelcastInstance member;
     private final ITopic<byte[]> others;
     private final OwnRoutes own;
@@ -88,7 +89,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     RouteExchange(RouteTable table, MemberOptions options, BrokerWatch watch) {
         this.table = table;
         this.node = options.node();
-        this.membersExpected = options.members().size();
+        this.members = options.members();
         this.watch = watch;
         own = new OwnRoutes(node, System.currentTimeMillis());
         sentSequence = own.sequence();
@@ -340,6 +341,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     /** With half of the members or fewer in sight it may be this one that is cut off. */
     private void lookAround() {
         int seen = membersSeen();
+        int membersExpected = members.get().size();
         boolean isNow = seen * 2 <= membersExpected;
         if (isNow != isCutOff) {
             isCutOff = isNow;

@@ -41,6 +41,7 @@ final class RouteTable implements RouteRegistry {
     private final RouteWatchers watchers = new RouteWatchers();
     private volatile boolean isIsolated;
     private volatile Set<String> localFirst = Set.of();
+    private volatile Predicate<GroupName> withheld = _ -> false;
 
     /** Null: to be put together anew. */
     private volatile @Nullable Map<String, TopicRoute> automatic;
@@ -166,6 +167,15 @@ final class RouteTable implements RouteRegistry {
         // Only a route: tools that visit every topic would not find it on the broker.
         listed.remove(JmsProtocol.HOME_TOPIC);
         return listed;
+    }
+
+    void withhold(Predicate<GroupName> groups) {
+        withheld = groups;
+    }
+
+    /** Returns whether producers are not offered a group. */
+    boolean isWithheld(GroupName group) {
+        return withheld.test(group);
     }
 
     /** Who is told when what is known here changes. */

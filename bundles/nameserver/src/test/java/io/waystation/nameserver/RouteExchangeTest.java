@@ -62,7 +62,13 @@ class RouteExchangeTest {
                     new RouteExchange(
                             table,
                             new MemberOptions(
-                                    node, "test", "127.0.0.1", "127.0.0.1", port, members, secret),
+                                    node,
+                                    "test",
+                                    "127.0.0.1",
+                                    "127.0.0.1:" + port,
+                                    port,
+                                    () -> members,
+                                    secret),
                             new BrokerWatch(table, client, System::nanoTime));
         }
 

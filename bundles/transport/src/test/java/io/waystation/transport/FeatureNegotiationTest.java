@@ -116,6 +116,44 @@ final class FeatureNegotiationTest {
     }
 
     @Test
+    void nodeWithNewerLogsRefusesOldPeersUntilTheLogsAreGone() throws IOException {
+        open("n2", true);
+        Path log = Files.createDirectories(homes.resolve("n2/groups/g1"));
+        start("n2", "n1,n2");
+        stopAll();
+        assertEquals(FeatureLevel.V2, start("n2", "n1,n2").peers().required());
+        try (RawPeer peer = connectAsFirstRelease()) {
+            assertTrue(peer.isClosed());
+        }
+        stopAll();
+        Files.delete(log);
+        assertEquals(FeatureLevel.V1, open("n2", false).peers().required());
+    }
+
+    @Test
+    void nodeWithNewerLogsWaitsForFinalization() throws IOException {
+        addOldData("n2");
+        NodeFeatures member = start("n2", "n2");
+        open("n1", true);
+        Files.createDirectories(homes.resolve("n1/groups/g1"));
+        try (LogLines log = new LogLines(NodeFeatures.class)) {
+            start("n1", "n1,n2");
+            await(() -> !log.with("was written at level 2").isEmpty());
+        }
+        awaitReachable(member, 2);
+        member.finalizeUpgrade(Set.of());
+        awaitOneId();
+    }
+
+    @Test
+    void logsThatAJoinSetsAsideDoNotCount() throws IOException {
+        open("n1", true);
+        Files.createDirectories(homes.resolve("n1/groups/g1"));
+        Files.writeString(homes.resolve("n1/left-group"), "g1");
+        assertEquals(FeatureLevel.V1, open("n1", false).peers().required());
+    }
+
+    @Test
     void nodeOfAnotherClusterBlocksFinalization() throws IOException {
         start("n1", "n1");
         stopAll();

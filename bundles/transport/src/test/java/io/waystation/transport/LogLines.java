@@ -12,10 +12,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Refusals that are logged while this is open. */
 final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-    private final Logger logger = (Logger) LoggerFactory.getLogger(RefusalLog.class);
+    private final Logger logger;
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
     LogLines() {
+        this(RefusalLog.class);
+    }
+
+    LogLines(Class<?> source) {
+        logger = (Logger) LoggerFactory.getLogger(source);
         logger.setAdditive(false);
         logger.addAppender(this);
         start();

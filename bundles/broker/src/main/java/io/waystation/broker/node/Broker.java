@@ -173,7 +173,7 @@ public final class Broker implements AutoCloseable {
             jmsHome =
                     new JmsHome(
                             options.group(),
-                            options.clusterGroups(),
+                            options.topology(),
                             node.routes(),
                             jms::hasState,
                             executor);
@@ -181,18 +181,21 @@ public final class Broker implements AutoCloseable {
                     new AccessGate(
                             node.access(),
                             clients,
-                            new SiteFilter(
-                                    engine.site().fence(),
-                                    new BrokerRequests(
-                                            context,
-                                            sessions,
-                                            new SendProcessor(
-                                                    context, sessions, resends, forwarder),
-                                            pulls,
-                                            pops,
-                                            transactions,
-                                            new ReplicationProcessor(context, timers),
-                                            new JmsProcessor(jms, jmsHome, node.access()))));
+                            new DrainFilter(
+                                    context,
+                                    new SiteFilter(
+                                            engine.site().fence(),
+                                            new BrokerRequests(
+                                                    context,
+                                                    sessions,
+                                                    new SendProcessor(
+                                                            context, sessions, resends, forwarder),
+                                                    pulls,
+                                                    pops,
+                                                    transactions,
+                                                    new ReplicationProcessor(context, timers),
+                                                    new JmsProcessor(
+                                                            jms, jmsHome, node.access())))));
             home =
                     options.replicas().isAlone()
                             ? null

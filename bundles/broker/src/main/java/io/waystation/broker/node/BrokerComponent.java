@@ -12,6 +12,7 @@ import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.store.GroupBackups;
 import io.waystation.spi.store.GroupStoreProvider;
+import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,7 @@ public final class BrokerComponent {
             @Reference NodeTransport transport,
             @Reference MastershipProvider controllers,
             @Reference ClientAccess access,
+            @Reference ClusterTopology topology,
             @Reference ClientNetworks networks) {
         this.context = context;
         NodeServices node =
@@ -87,7 +89,8 @@ public final class BrokerComponent {
                         threads,
                         site(settings));
         try {
-            groups = new NodeGroups(new HostedGroups(settings), node, this::ready);
+            GroupLayout layout = new GroupLayout(settings, topology, transport.features());
+            groups = new NodeGroups(new HostedGroups(settings, layout), node, this::ready);
         } catch (RuntimeException e) {
             threads.close();
             throw e;

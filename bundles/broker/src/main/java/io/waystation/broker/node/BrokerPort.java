@@ -1,6 +1,7 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.remoting.GroupTopology;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.wire.message.HostAddress;
@@ -19,7 +20,7 @@ import java.net.UnknownHostException;
  *
  * @param advertisedHost under which clients reach it
  */
-record BrokerPort(RemotingServer server, String advertisedHost) {
+record BrokerPort(RemotingServer server, String advertisedHost, GroupTopology topology) {
     /** Above what flow control lets pulls queue, so that heartbeats and sends are still read. */
     private static final int WRITE_HIGH_BYTES = 16 << 20;
 
@@ -36,7 +37,8 @@ record BrokerPort(RemotingServer server, String advertisedHost) {
                             threads,
                             handler,
                             new RemotingOptions().writeHighBytes(WRITE_HIGH_BYTES)),
-                    options.advertisedHost());
+                    options.advertisedHost(),
+                    options.topology());
         } catch (IOException e) {
             throw new WaystationException(
                     Category.ERROR,
@@ -52,15 +54,18 @@ record BrokerPort(RemotingServer server, String advertisedHost) {
 
     /** {@code host:port} that clients are given, with the port that was really opened. */
     String endpoint() {
-        return advertisedHost + ":" + server.address().getPort();
+        return advertisedHost + ":" + advertisedPort();
+    }
+
+    private int advertisedPort() {
+        return topology.advertisedPort(server.address().getPort());
     }
 
     /** The same as messages carry it. */
     HostAddress storeHost() {
         try {
             return HostAddress.of(
-                    new InetSocketAddress(
-                            InetAddress.getByName(advertisedHost), server.address().getPort()));
+                    new InetSocketAddress(InetAddress.getByName(advertisedHost), advertisedPort()));
         } catch (UnknownHostException e) {
             throw new WaystationException(
                     Category.ERROR, "advertised.address " + advertisedHost + " has no address", e);

@@ -23,6 +23,8 @@ public @interface BrokerSettings {
 
     int broker_port();
 
+    int broker_advertisedPort();
+
     String broker_strategy();
 
     int broker_minInSync();

@@ -4,32 +4,34 @@ import io.waystation.broker.group.GroupSetup;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.DelayLevels;
 import io.waystation.broker.replica.PlacementFolder;
-import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 
-import org.jspecify.annotations.Nullable;
-
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
-/** Which groups a node has a replica of, as its configuration says. */
+/** Which groups a node has a replica of, and the options of each. */
 final class HostedGroups {
-    private static final int PORT_MAX = 65_535;
 
     private final BrokerSettings settings;
+    private final GroupLayout layout;
 
-    HostedGroups(BrokerSettings settings) {
+    HostedGroups(BrokerSettings settings, GroupLayout layout) {
         this.settings = settings;
+        this.layout = layout;
+    }
+
+    GroupLayout layout() {
+        return layout;
     }
 
     NodeId self() {
@@ -48,47 +50,24 @@ final class HostedGroups {
      * @throws io.waystation.spi.WaystationException ({@code ERROR}) when it makes no sense
      */
     List<BrokerOptions> all(PlacementFolder changed) {
-        String[] groups = settings.broker_groups();
-        if (groups.length == 0) {
-            GroupName group = new GroupName(settings.broker_group());
-            return List.of(options(group, settings.broker_port(), replicas(List.of())));
-        }
         List<BrokerOptions> hosted = new ArrayList<>();
-        for (int i = 0; i < groups.length; i++) {
-            int at = groups[i].indexOf('@');
-            Check.input(at > 0, "broker.groups: '%s' does not name nodes", groups[i]);
-            GroupName group = new GroupName(groups[i].substring(0, at));
-            List<NodeId> configured =
-                    Arrays.stream(groups[i].substring(at + 1).split("\\+", -1))
-                            .map(NodeId::new)
-                            .toList();
-            List<NodeId> members = changed.members(group).orElse(configured);
-            if (members.contains(self())) {
-                hosted.add(options(group, port(i), replicas(members)));
+        for (GroupName group : layout.groups()) {
+            Optional<List<NodeId>> configured = layout.configuredMembers(group);
+            if (configured.filter(List::isEmpty).isPresent()) {
+                hosted.add(options(group, List.of()));
+            } else {
+                changed.members(group)
+                        .or(() -> configured)
+                        .filter(members -> members.contains(self()))
+                        .ifPresent(members -> hosted.add(options(group, members)));
             }
         }
         return hosted;
     }
 
-    /** Of a group that gets a replica on this node; null where the configuration lacks it. */
-    @Nullable BrokerOptions options(GroupName group, List<NodeId> members) {
-        String[] groups = settings.broker_groups();
-        for (int i = 0; i < groups.length; i++) {
-            if (groups[i].startsWith(group + "@")) {
-                return options(group, port(i), replicas(members));
-            }
-        }
-        return null;
-    }
-
-    private int port(int group) {
-        int first = settings.broker_port();
-        Check.input(
-                first == 0 || first + group <= PORT_MAX,
-                "broker.port %s leaves no port for group %s",
-                first,
-                group + 1);
-        return first == 0 ? 0 : first + group;
+    /** Returns the options of this node's replica of a group that exists. */
+    BrokerOptions options(GroupName group, List<NodeId> members) {
+        return options(group, layout.port(group), replicas(members));
     }
 
     private BrokerOptions.Replicas replicas(List<NodeId> members) {
@@ -122,7 +101,7 @@ final class HostedGroups {
                 new InetSocketAddress(bind, port),
                 advertised.isEmpty() ? bind : advertised,
                 folder().resolve(group.value()),
-                settings.broker_strategy(),
+                layout.initialStrategy(group),
                 replicas,
                 new GroupSetup.Topics(
                         settings.broker_autoCreateTopic(), settings.broker_defaultQueues()),
@@ -131,13 +110,7 @@ final class HostedGroups {
                         settings.broker_retention_bytes(),
                         settings.broker_retention_diskPercent()),
                 pending(),
-                settings.broker_groups().length == 0 ? List.of(group) : configuredGroups());
-    }
-
-    private List<GroupName> configuredGroups() {
-        return Arrays.stream(settings.broker_groups())
-                .map(entry -> new GroupName(entry.split("@", 2)[0]))
-                .toList();
+                layout.viewOf(group));
     }
 
     private GroupSetup.Pending pending() {

@@ -4,6 +4,7 @@ import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.PlacementFolder;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.mastership.Placement;
 import io.waystation.spi.replication.ReplicationStrategy;
@@ -14,9 +15,11 @@ import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -41,6 +44,13 @@ final class NodeGroups implements AutoCloseable {
 
     private static final long ON_END_NS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long TOPOLOGY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /**
+     * The replicas of a group change their port this far apart, so that the group stays writable.
+     */
+    private static final long PORT_MOVE_GAP_NS = TimeUnit.SECONDS.toNanos(5);
+
     private final NodeId self;
     private final HostedGroups settings;
     private final PlacementFolder placements;
@@ -52,6 +62,12 @@ final class NodeGroups implements AutoCloseable {
 
     /** By tasks of the executor alone. */
     private final Map<GroupName, Unwanted> unwanted = new TreeMap<>();
+
+    /** The groups whose move to another port is scheduled. Confined to the executor. */
+    private final Set<GroupName> moving = new HashSet<>();
+
+    /** Why replicas that should run here could not be opened. */
+    private final Map<GroupName, String> failures = new ConcurrentSkipListMap<>();
 
     // Under the lock of this:
     private final Map<GroupName, String> endpoints = new TreeMap<>();
@@ -76,13 +92,21 @@ final class NodeGroups implements AutoCloseable {
         this.whenReady = whenReady;
         this.executor = node.environment().executor("placement", TASKS_MAX);
         try {
-            settings.all(placements).forEach(this::open);
+            for (BrokerOptions options : settings.all(placements)) {
+                // A port that the controller assigned must not keep the whole node from starting.
+                if (settings.layout().hasAssignedPort(options.group())) {
+                    tryOpen(options);
+                } else {
+                    open(options);
+                }
+            }
         } catch (RuntimeException e) {
             close();
             throw e;
         }
         lookWhetherReady();
         node.controllers().watch(placement -> executor.execute(() -> placed(placement)));
+        executor.execute(this::followTopology);
     }
 
     /** By name; changes while it is read show or do not. */
@@ -100,6 +124,7 @@ final class NodeGroups implements AutoCloseable {
                         stopped.add(name + ": " + reason);
                     }
                 });
+        failures.forEach((name, reason) -> stopped.add(name + ": " + reason));
         return stopped;
     }
 
@@ -177,37 +202,85 @@ final class NodeGroups implements AutoCloseable {
     }
 
     private void join(Placement told) {
-        BrokerOptions options = settings.options(told.group(), told.members());
-        if (options == null) {
-            LOG.error("Group {} is to have a replica here: broker.groups lacks it", told.group());
+        GroupName group = told.group();
+        if (!settings.layout().groups().contains(group)) {
+            LOG.warn(
+                    "Group {} is assigned to this node, but is not in broker.groups or in its copy"
+                            + " of the topology yet",
+                    group);
             return;
         }
-        placements.keep(told.group(), told.members());
-        synchronized (this) {
-            if (isClosed) {
-                return;
+        placements.keep(group, told.members());
+        tryOpen(settings.options(group, told.members()));
+    }
+
+    /** After a failure, the controller's next placement causes another attempt. */
+    private void tryOpen(BrokerOptions options) {
+        GroupName group = options.group();
+        try {
+            synchronized (this) {
+                if (isClosed) {
+                    return;
+                }
+                open(options);
+                strategies.forEach(Objects.requireNonNull(groups.get(group))::attach);
             }
-            open(options);
-            HostedGroup opened = groups.get(told.group());
-            if (opened != null) {
-                strategies.forEach(opened::attach);
+            failures.remove(group);
+            LOG.info("Opened the replica of group {}", group);
+        } catch (WaystationException e) {
+            String reason = String.valueOf(e.getMessage());
+            if (!reason.equals(failures.put(group, reason))) {
+                LOG.error("Failed to open the replica of group {}; will retry: {}", group, reason);
             }
         }
-        LOG.info("Added a replica of group {} on this node", told.group());
+        healthListener.run();
+    }
+
+    private void followTopology() {
+        executor.schedule(TOPOLOGY_INTERVAL_NS, this::followTopology);
+        GroupLayout layout = settings.layout();
+        if (failures.keySet().removeIf(layout::excludesThisNode)) {
+            healthListener.run();
+        }
+        for (HostedGroup hosted : all()) {
+            BrokerOptions options = hosted.options();
+            GroupName group = options.group();
+            if (layout.deletedGroups().contains(group)) {
+                remove(group);
+            } else if (layout.port(group) != options.bind().getPort() && moving.add(group)) {
+                int turn = Math.max(0, layout.members(group).indexOf(self));
+                executor.schedule(turn * PORT_MOVE_GAP_NS, () -> movePort(group));
+            }
+        }
+    }
+
+    private void movePort(GroupName group) {
+        moving.remove(group);
+        HostedGroup hosted = groups.get(group);
+        if (hosted != null && settings.layout().groups().contains(group)) {
+            BrokerOptions next = settings.options(group, hosted.options().replicas().members());
+            LOG.info("Moving group {} to port {}", group, next.bind().getPort());
+            hosted.beginHandOver();
+            groups.remove(group);
+            hosted.close();
+            tryOpen(next);
+        }
     }
 
     private void leave(Placement told) {
-        GroupName group = told.group();
-        placements.keep(group, told.members());
+        placements.keep(told.group(), told.members());
+        remove(told.group());
+    }
+
+    private void remove(GroupName group) {
         HostedGroup leaving = groups.remove(group);
         unwanted.remove(group);
         if (leaving != null) {
             leaving.close();
             LOG.info(
-                    "Removed the replica of group {} from this node; the members are {}. Its data"
+                    "Removed the replica of group {} from this node. Its data"
                             + " is kept in {} until you delete it",
                     group,
-                    told.members(),
                     placements.setAside(group));
         }
         synchronized (this) {

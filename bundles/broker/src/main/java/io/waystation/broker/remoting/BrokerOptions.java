@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * @param advertisedHost name or address that clients are given
  * @param folder of the group's store
  * @param strategy name of the group's replication strategy
- * @param clusterGroups all groups of the cluster, in the configured order
+ * @param topology the group's place in the cluster
  */
 public record BrokerOptions(
         NodeId node,
@@ -36,7 +36,7 @@ public record BrokerOptions(
         Topics topics,
         Retention retention,
         Pending pending,
-        List<GroupName> clusterGroups) {
+        GroupTopology topology) {
     /** Creates the options of a cluster's only group. */
     public BrokerOptions(
             NodeId node,
@@ -64,7 +64,7 @@ public record BrokerOptions(
                 topics,
                 retention,
                 pending,
-                List.of(group));
+                () -> List.of(group));
     }
 
     public BrokerOptions {

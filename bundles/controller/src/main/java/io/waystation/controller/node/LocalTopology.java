@@ -12,6 +12,7 @@ import io.waystation.spi.topology.Topology;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,13 +31,8 @@ import java.util.zip.CRC32C;
 @Component(
         service = {ClusterTopology.class, LocalTopology.class},
         immediate = true,
-        configurationPid = {
-            "io.waystation.node",
-            "io.waystation.transport",
-            "io.waystation.nameserver",
-            "io.waystation.broker",
-            "io.waystation.console"
-        })
+        configurationPid = "io.waystation.node",
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class LocalTopology implements ClusterTopology {
     private static final Logger LOG = LoggerFactory.getLogger(LocalTopology.class);
 

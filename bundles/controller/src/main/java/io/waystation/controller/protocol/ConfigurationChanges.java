@@ -3,13 +3,16 @@ package io.waystation.controller.protocol;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ConfigurationCatalogue;
 import io.waystation.controller.ConfigurationDocument;
+import io.waystation.controller.ConfigurationDocument.Outcome;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupOptionRules;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.Revision;
 import io.waystation.controller.Verdict;
+import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.topology.Topology;
 
 import java.util.Map;
 import java.util.Optional;
@@ -110,11 +113,23 @@ final class ConfigurationChanges implements ConfigurationDocument {
                                 ConfigurationCatalogue.check(key, change.after(), state);
                                 ConfigurationCatalogue.checkLevel(
                                         key, node.environment().features());
+                                checkNotRemoved(key, command.values(), state.topology());
                             }
                         });
         GroupOptionRules.check(state, command.values());
         if (state.apply(command).verdict() == Verdict.INVALID) {
             throw refused("The configuration is too large, or a text in it too long");
+        }
+    }
+
+    /** A rollback in particular could otherwise move replicas or votes to a node that is gone. */
+    private static void checkNotRemoved(String key, Map<String, String> values, Topology topology) {
+        if (key.equals(Configuration.VOTERS) || key.endsWith("." + Configuration.MEMBERS)) {
+            for (NodeId node : Configuration.nodes(values, key)) {
+                if (topology.removedNodes().contains(node)) {
+                    throw refused(key + " names node " + node + ", which was decommissioned");
+                }
+            }
         }
     }
 

@@ -57,9 +57,10 @@ public record Topology(
         return info == null || definition == null ? 0 : info.brokerPort(definition.portOffset());
     }
 
+    /** Returns whether a group must refuse new messages: it is being deleted, or has been. */
     public boolean isDraining(GroupName group) {
         GroupDefinition definition = groups.get(group);
-        return definition != null && definition.isDraining();
+        return definition == null ? deletedGroups.contains(group) : definition.isDraining();
     }
 
     /** Returns the addresses of the name servers, given those in the node's settings. */

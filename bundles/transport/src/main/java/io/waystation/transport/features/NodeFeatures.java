@@ -47,13 +47,15 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     private final NodeId self;
     private final FeatureFile file;
     private final NodeEnvironment environment;
-    private final PeerLevels peers = new PeerLevels(this::level);
+    private final PeerLevels peers = new PeerLevels(this::requiredLevel);
+    private final List<Path> newerLogs;
     private final Map<NodeId, Announcement> announcements = new ConcurrentHashMap<>();
     private volatile FeatureState state;
     private volatile @Nullable Exchange exchange;
 
     // Guarded by this:
     private boolean hasWriteFailed;
+    private boolean hasRefusedLowerLevel;
 
     /**
      * Loads or creates the state. Call it before anything else writes to the data directory.
@@ -69,6 +71,13 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         Stage inCluster = loaded.stage() == Stage.STANDALONE ? Stage.JOINING : loaded.stage();
         FeatureState first =
                 loaded.with(isStandalone ? Stage.STANDALONE : inCluster, loaded.level());
+        StandaloneLogs logs = new StandaloneLogs(data);
+        boolean joinsWithNewerLevel =
+                first.stage() == Stage.JOINING && first.level().isAtLeast(FeatureLevel.V2);
+        if (joinsWithNewerLevel && loaded.stage() == Stage.STANDALONE) {
+            logs.record();
+        }
+        newerLogs = joinsWithNewerLevel ? logs.remaining() : List.of();
         // A full disk must not prevent the start, but a level that was never stored is not used.
         state = stored.isPresent() ? first : first.with(first.stage(), FeatureLevel.V1);
         if (stored.equals(Optional.of(first))) {
@@ -76,6 +85,11 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         } else {
             tryMoveTo(first);
         }
+    }
+
+    /** Peers must be able to read whatever this node may replicate to them. */
+    private FeatureLevel requiredLevel() {
+        return newerLogs.isEmpty() ? level() : state.level();
     }
 
     private FeatureState initialState() {
@@ -186,7 +200,18 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
 
     private synchronized void reconcile() {
         FeatureState next = snapshot().next();
-        if (!next.equals(state)) {
+        if (!next.level().isAtLeast(requiredLevel())) {
+            if (!hasRefusedLowerLevel) {
+                LOG.error(
+                        "The cluster is at feature level {}, but {} was written at level {}."
+                                + " Finalize the cluster's upgrade, or stop this node and move that"
+                                + " data away",
+                        next.level(),
+                        newerLogs,
+                        state.level());
+            }
+            hasRefusedLowerLevel = true;
+        } else if (!next.equals(state)) {
             tryMoveTo(next);
         }
         notifyAll();

@@ -2,6 +2,7 @@ package io.waystation.broker.remoting.jms;
 
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.remoting.GroupTopology;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.env.SerialExecutor;
@@ -21,10 +22,10 @@ import java.util.stream.Stream;
 /**
  * Decides whether this group is the JMS home, and publishes the route by which clients find it.
  *
- * <p>A group that stores JMS state is the home for good. Until one does, the first configured group
- * offers itself. It accepts the first request only while it sees a master of every other group and
- * none of them offers the route, so an unreachable home is never replaced, even if the
- * configuration is reordered.
+ * <p>A group that stores JMS state is the home for good. Until one does, the group that the
+ * controller has recorded offers itself. A mirror or a restored backup may bring state into another
+ * group, so it accepts the first request only while it sees a master of every other group and none
+ * of them offers the route.
  */
 public final class JmsHome {
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -34,24 +35,21 @@ public final class JmsHome {
             new TopicRoute(JmsProtocol.HOME_TOPIC, 1, 1, TopicSettings.READ, 0);
 
     private final GroupName self;
-    private final List<GroupName> groups;
+    private final GroupTopology topology;
     private final RouteRegistry routes;
     private final BooleanSupplier hasState;
     private final SerialExecutor executor;
     private SerialExecutor.Scheduled nextCheck = () -> {};
     private @Nullable TopicRoute published;
 
-    /**
-     * @param groups all groups of the cluster, in the configured order
-     */
     public JmsHome(
             GroupName self,
-            List<GroupName> groups,
+            GroupTopology topology,
             RouteRegistry routes,
             BooleanSupplier hasState,
             SerialExecutor executor) {
         this.self = self;
-        this.groups = groups;
+        this.topology = topology;
         this.routes = routes;
         this.hasState = hasState;
         this.executor = executor;
@@ -76,13 +74,16 @@ public final class JmsHome {
 
     /** Returns why this group may not serve JMS now, or null if it may. Thread-safe. */
     @Nullable String refusal() {
+        if (topology.isDraining()) {
+            return "Group " + self + " is being deleted";
+        }
         if (hasState.getAsBoolean()) {
             return null;
         }
-        if (!groups.getFirst().equals(self) || rivals().findAny().isPresent()) {
+        if (!isFirst() || rivals().findAny().isPresent()) {
             return "Group " + self + " is not the JMS home group";
         }
-        for (GroupName group : groups) {
+        for (GroupName group : topology.clusterGroups()) {
             if (!group.equals(self)
                     && routes.replicas(group).stream()
                             .noneMatch(
@@ -110,11 +111,15 @@ public final class JmsHome {
 
     /** Where nodes disagree about the first group, the lowest name wins. */
     private boolean isCandidate() {
-        return groups.getFirst().equals(self)
+        return isFirst()
                 && rivals().noneMatch(
                                 rival ->
                                         rival.getValue().equals(ESTABLISHED)
                                                 || rival.getKey().compareTo(self) < 0);
+    }
+
+    private boolean isFirst() {
+        return topology.clusterGroups().indexOf(self) == 0;
     }
 
     private Stream<Map.Entry<GroupName, TopicRoute>> rivals() {

@@ -56,8 +56,13 @@ final class JmsHomeTest {
         assertNotNull(b.refusal());
     }
 
+    @Test
+    void noGroupServesJmsBeforeTheHomeIsAgreed() {
+        assertNotNull(master(A, List.of(), false).refusal());
+    }
+
     private JmsHome master(GroupName group, List<GroupName> groups, boolean hasState) {
-        JmsHome home = new JmsHome(group, groups, routes, () -> hasState, executor);
+        JmsHome home = new JmsHome(group, () -> groups, routes, () -> hasState, executor);
         home.start(TERM);
         routes.publish(
                 new BrokerRoute("C", group, new NodeId(group.value()), "", 0, "127.0.0.1:1", TERM));

@@ -19,6 +19,7 @@ public final class SettingsCatalog {
                     new Section("TLS", TlsSettings.ALL),
                     new Section("Console and HTTP API", HttpSettings.ALL),
                     new Section("Broker groups", BrokerGroupSettings.ALL),
+                    new Section("Advertised ports", AdvertisedPortSettings.ALL),
                     new Section("Topics and messages", MessagingSettings.ALL),
                     new Section("Replication", ReplicationSettings.ALL),
                     new Section("Retention", RetentionSettings.ALL),

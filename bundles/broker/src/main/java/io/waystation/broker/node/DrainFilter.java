@@ -1,0 +1,97 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.group.Completion;
+import io.waystation.broker.group.JmsLog;
+import io.waystation.broker.group.Refusal;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.spi.store.StateTable;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.net.RemotingChannel;
+import io.waystation.wire.net.RequestHandler;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Refuses new messages while the group is being deleted, and reports when none is in flight any
+ * more. Consumers are still served. Called on I/O threads.
+ */
+record DrainFilter(BrokerContext context, RequestHandler next) implements RequestHandler {
+    private static final List<Table> JMS_DATA = List.of(Table.DESTINATION, Table.BRANCH);
+
+    @Override
+    public void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
+        if (request.code() == RequestCode.GET_BROKER_RUNTIME_INFO
+                && request.optionalText("drainStatus") != null) {
+            reportStatus(channel, request);
+        } else if (isDraining() && addsData(request.code())) {
+            channel.respond(
+                    request.response(
+                            ResponseCode.SERVICE_NOT_AVAILABLE,
+                            "Broker group "
+                                    + context.options().group()
+                                    + " is being deleted and accepts no new messages"));
+        } else {
+            next.handle(channel, request);
+        }
+    }
+
+    private boolean isDraining() {
+        return context.options().topology().isDraining();
+    }
+
+    private static boolean addsData(int code) {
+        return switch (code) {
+            case RequestCode.SEND_MESSAGE,
+                    RequestCode.SEND_MESSAGE_V2,
+                    RequestCode.SEND_BATCH_MESSAGE ->
+                    true;
+            default -> false;
+        };
+    }
+
+    /** Responds once everything that was admitted before is committed. */
+    private void reportStatus(RemotingChannel channel, RemotingCommand request) {
+        boolean wasDraining = isDraining();
+        JmsLog log = context.engine().jmsLog();
+        Completion respond =
+                new Completion() {
+                    @Override
+                    public void committed() {
+                        context.read(
+                                channel,
+                                request,
+                                () ->
+                                        channel.respond(
+                                                request.response(ResponseCode.SUCCESS)
+                                                        .add("draining", wasDraining)
+                                                        .add("jmsData", hasJmsData(log.state()))));
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        channel.respond(
+                                request.response(
+                                        ResponseCode.SERVICE_NOT_AVAILABLE, refusal.text()));
+                    }
+                };
+        log.post(() -> log.awaitCommit(respond), respond::refused);
+    }
+
+    private static boolean hasJmsData(StateTable state) {
+        AtomicBoolean isFound = new AtomicBoolean();
+        for (Table table : JMS_DATA) {
+            state.scan(
+                    table.key(),
+                    table.key(),
+                    (_, _) -> {
+                        isFound.set(true);
+                        return false;
+                    });
+        }
+        return isFound.get();
+    }
+}

@@ -1,0 +1,180 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.remoting.GroupTopology;
+import io.waystation.spi.Check;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.topology.GroupDefinition;
+import io.waystation.spi.topology.NodeInfo;
+import io.waystation.spi.topology.Topology;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Combines {@code broker.groups} with the controller's topology: which groups exist, on which port,
+ * and with which initial strategy. Thread-safe.
+ */
+final class GroupLayout {
+    private static final int PORT_MAX = 65_535;
+
+    private final BrokerSettings settings;
+    private final ClusterTopology topology;
+    private final ClusterFeatures features;
+
+    /** The groups of the settings, in order. A standalone group has no members. */
+    private final Map<GroupName, List<NodeId>> configured = new LinkedHashMap<>();
+
+    GroupLayout(BrokerSettings settings, ClusterTopology topology, ClusterFeatures features) {
+        this.settings = settings;
+        this.topology = topology;
+        this.features = features;
+        for (String entry : settings.broker_groups()) {
+            int at = entry.indexOf('@');
+            Check.input(at > 0, "broker.groups: '%s' does not name nodes", entry);
+            configured.put(
+                    new GroupName(entry.substring(0, at)),
+                    Stream.of(entry.substring(at + 1).split("\\+", -1)).map(NodeId::new).toList());
+        }
+        if (configured.isEmpty()) {
+            configured.put(new GroupName(settings.broker_group()), List.of());
+        }
+    }
+
+    /** Returns all groups that exist, those of the settings first. */
+    List<GroupName> groups() {
+        Topology current = topology.current();
+        return Stream.concat(configured.keySet().stream(), current.groups().keySet().stream())
+                .distinct()
+                .filter(group -> !current.deletedGroups().contains(group))
+                .toList();
+    }
+
+    Set<GroupName> deletedGroups() {
+        return topology.current().deletedGroups();
+    }
+
+    Optional<List<NodeId>> configuredMembers(GroupName group) {
+        return Optional.ofNullable(configured.get(group));
+    }
+
+    /** Returns the members of a group in the topology; none if it is not defined there. */
+    List<NodeId> members(GroupName group) {
+        return definition(group).map(GroupDefinition::members).orElse(List.of());
+    }
+
+    /** Returns whether the topology says that a group has no replica on this node. */
+    boolean excludesThisNode(GroupName group) {
+        return deletedGroups().contains(group)
+                || definition(group)
+                        .filter(each -> !each.members().contains(topology.self().id()))
+                        .isPresent();
+    }
+
+    /** Returns whether the controller, rather than this node's settings, determines the port. */
+    boolean hasAssignedPort(GroupName group) {
+        return assigned(group).isPresent();
+    }
+
+    /** Returns the listening port of a group that exists; 0 chooses a free one. */
+    int port(GroupName group) {
+        int port = topology.self().brokerPort(portOffset(group));
+        Check.input(
+                port >= 0 && port <= PORT_MAX,
+                "broker.port %s leaves no port for group %s",
+                settings.broker_port(),
+                group);
+        return port;
+    }
+
+    private int portOffset(GroupName group) {
+        int index = List.copyOf(configured.keySet()).indexOf(group);
+        return assigned(group)
+                .map(GroupDefinition::portOffset)
+                .orElseGet(() -> topology.self().portOffsetAt(index));
+    }
+
+    String initialStrategy(GroupName group) {
+        return definition(group)
+                .filter(
+                        each ->
+                                each.origin() == GroupDefinition.Origin.CREATED
+                                        || !configured.containsKey(group))
+                .map(GroupDefinition::initialStrategy)
+                .orElse(settings.broker_strategy());
+    }
+
+    private Optional<GroupDefinition> assigned(GroupName group) {
+        return definition(group)
+                .filter(
+                        each ->
+                                each.origin() != GroupDefinition.Origin.SETTINGS
+                                        || !configured.containsKey(group));
+    }
+
+    private Optional<GroupDefinition> definition(GroupName group) {
+        return Optional.ofNullable(topology.current().groups().get(group));
+    }
+
+    GroupTopology viewOf(GroupName group) {
+        return new View(group);
+    }
+
+    private final class View implements GroupTopology {
+        private final GroupName group;
+
+        View(GroupName group) {
+            this.group = group;
+        }
+
+        @Override
+        public List<GroupName> clusterGroups() {
+            boolean hasController =
+                    settings.cluster_nodes().length > 0 && settings.broker_groups().length > 0;
+            // At level 1 the first group only tells JMS clients that the upgrade is not finalized.
+            if (!hasController || !features.isEnabled(FeatureLevel.V2)) {
+                return groups();
+            }
+            Topology current = topology.current();
+            GroupName home = current.jmsHome();
+            return home == null
+                    ? List.of()
+                    : Stream.concat(Stream.of(home), current.groups().keySet().stream())
+                            .distinct()
+                            .toList();
+        }
+
+        @Override
+        public boolean isDraining() {
+            return topology.current().isDraining(group);
+        }
+
+        @Override
+        public int advertisedPort(int listeningPort) {
+            int advertised = settings.broker_advertisedPort();
+            int base = settings.broker_port();
+            return advertised == 0 || base == 0 ? listeningPort : advertised + listeningPort - base;
+        }
+
+        @Override
+        public boolean isReserved(int port) {
+            NodeInfo self = topology.self();
+            return Stream.concat(Stream.of(self), topology.current().nodes().values().stream())
+                    .filter(node -> node.endpoints().host().equals(self.endpoints().host()))
+                    .anyMatch(node -> uses(node, port));
+        }
+
+        private boolean uses(NodeInfo node, int port) {
+            return node.ports().containsValue(port)
+                    || groups().stream()
+                            .anyMatch(each -> node.brokerPort(portOffset(each)) == port);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.waystation.broker.remoting;
+
+import io.waystation.spi.GroupName;
+
+import java.util.List;
+
+/** A replica's live view of its place in the cluster. Thread-safe and non-blocking. */
+public interface GroupTopology {
+    /** Returns all broker groups, the JMS home first; none until the home is agreed. */
+    List<GroupName> clusterGroups();
+
+    /** Returns whether the group refuses new messages because it is about to be deleted. */
+    default boolean isDraining() {
+        return false;
+    }
+
+    /** Returns the port that clients are given for the port on which the replica listens. */
+    default int advertisedPort(int listeningPort) {
+        return listeningPort;
+    }
+
+    /** Returns whether a port is configured for a service or a broker group on this host. */
+    default boolean isReserved(int port) {
+        return false;
+    }
+}
