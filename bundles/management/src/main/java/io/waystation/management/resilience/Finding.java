@@ -1,0 +1,97 @@
+package io.waystation.management.resilience;
+
+import java.text.MessageFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * One result of the resilience check.
+ *
+ * @param group the affected broker group; empty if the finding concerns the cluster
+ * @param subjects the nodes, zones or ports that cause it
+ * @param message the finding and its remedy, in English
+ */
+public record Finding(
+        Kind kind, Severity severity, String group, List<String> subjects, String message) {
+    /** The importance of a finding, highest first. */
+    public enum Severity {
+        ERROR,
+        WARNING,
+        INFO
+    }
+
+    /** The type of a finding. The names are part of the HTTP API. */
+    public enum Kind {
+        NODE_UNREACHABLE(Severity.ERROR, "Unreachable nodes: {1}. Start or decommission them."),
+        VOTER_STOPPED(
+                Severity.ERROR,
+                "The controller voter has stopped on {1}. Check the disk space and the log there."),
+        NO_CONTROLLER(
+                Severity.ERROR, "The controller has no leader. Start a majority of the voters."),
+        NO_MASTER(Severity.ERROR, "Group {0} has no master."),
+        OUT_OF_SYNC(Severity.WARNING, "Group {0} has replicas that are not in sync: {1}."),
+        STANDALONE(
+                Severity.WARNING,
+                "The cluster has one node. Three nodes are needed to survive the loss of one."),
+        NODE_STOPS_CONTROLLER(
+                Severity.ERROR,
+                "The controller loses its quorum with any of these nodes: {1}. It needs three"
+                        + " running voters."),
+        NODE_STOPS_ROUTING(Severity.ERROR, "The only running name server is on node {1}."),
+        NODE_STOPS_WRITES(
+                Severity.ERROR,
+                "Group {0} stops accepting messages without any one of these nodes: {1}."),
+        NODE_LOSES_MESSAGES(
+                Severity.ERROR,
+                "Group {0} can acknowledge a message that only one node stores. It needs three"
+                        + " replicas, and sync with minInSync=2 or raft."),
+        ZONE_STOPS_CONTROLLER(
+                Severity.ERROR,
+                "The controller loses its quorum with any of these zones: {1}. It needs voters in"
+                        + " three zones; the third can be a witness."),
+        ZONE_STOPS_ROUTING(Severity.ERROR, "All running name servers are in zone {1}."),
+        ZONE_STOPS_WRITES(
+                Severity.ERROR,
+                "Group {0} stops accepting messages without any one of these zones: {1}. It needs"
+                        + " more replicas elsewhere; raft needs three zones."),
+        ZONE_LOSES_MESSAGES(
+                Severity.ERROR,
+                "Group {0} can lose acknowledged messages with any of these zones: {1}. It needs"
+                        + " sync or raft with minZones=2, and in-sync replicas in two zones."),
+        ZONE_PAUSES_WRITES(
+                Severity.INFO,
+                "As configured, group {0} is read-only while any of these zones is down: {1}."),
+        DEGRADES(
+                Severity.INFO,
+                "As configured, group {0} keeps writing with fewer copies after a failure. A second"
+                        + " failure can lose those messages."),
+        SINGLE_ZONE(Severity.INFO, "All nodes are in one zone."),
+        MASTERS_UNBALANCED(Severity.WARNING, "Masters are concentrated on {1}."),
+        VIP_PORT_OVERLAP(
+                Severity.WARNING,
+                "{1}. Clients that use the VIP channel may fail. To move the port, run: waystation"
+                        + " broker-group move-port {0}");
+
+        private final Severity severity;
+        private final String pattern;
+
+        Kind(Severity severity, String pattern) {
+            this.severity = severity;
+            this.pattern = pattern;
+        }
+
+        Finding of(String group, List<String> subjects) {
+            return new Finding(
+                    this,
+                    severity,
+                    group,
+                    subjects,
+                    MessageFormat.format(pattern, group, String.join(", ", subjects)));
+        }
+
+        /** Returns the finding, or nothing if there are no subjects. */
+        Stream<Finding> ifAny(String group, List<String> subjects) {
+            return subjects.isEmpty() ? Stream.empty() : Stream.of(of(group, subjects));
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.waystation.management.resilience;
+
+import io.waystation.spi.replication.GroupOptions;
+import io.waystation.spi.replication.GroupOptions.BelowMinimum;
+import io.waystation.spi.replication.ZonePolicy;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The replicas and options of a broker group. Immutable.
+ *
+ * @param members the nodes that should have a replica
+ * @param inSync the members that are reachable and in sync
+ * @param master empty if there is no reachable one
+ * @param options the effective options, including the strategy
+ * @param portConflict describes a collision of the group's VIP port; empty if there is none
+ */
+public record GroupLayout(
+        String name,
+        List<String> members,
+        List<String> inSync,
+        String master,
+        Map<String, String> options,
+        String portConflict) {
+    static final String MIN_IN_SYNC = "minInSync";
+    static final String BELOW_MINIMUM = "belowMinimum";
+
+    boolean isSync() {
+        return uses("sync");
+    }
+
+    boolean isRaft() {
+        return uses("raft");
+    }
+
+    boolean uses(String strategy) {
+        return strategy.equals(options.get(GroupOptions.STRATEGY));
+    }
+
+    /**
+     * Returns the fewest replicas that store an acknowledged message, unless the group degrades.
+     */
+    int copies() {
+        if (isRaft()) {
+            return members.size() / 2 + 1;
+        }
+        return isSync() ? GroupOptions.DEFAULT.with(options).minInSync() : 1;
+    }
+
+    int minZones() {
+        return isSync() || isRaft() ? ZonePolicy.of(options).minZones() : 1;
+    }
+
+    boolean degradesCopies() {
+        return isSync()
+                && GroupOptions.DEFAULT.with(options).belowMinimum() == BelowMinimum.DEGRADE;
+    }
+
+    boolean degradesZones() {
+        return minZones() > 1 && ZonePolicy.of(options).belowMinZones() == BelowMinimum.DEGRADE;
+    }
+}

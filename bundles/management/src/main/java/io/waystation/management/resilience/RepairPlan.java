@@ -1,0 +1,26 @@
+package io.waystation.management.resilience;
+
+import java.util.List;
+
+/**
+ * The changes that make a cluster resilient.
+ *
+ * @param steps those that remain to be done
+ * @param twoZones whether a group has replicas in exactly two zones, so that {@code belowMinZones}
+ *     decides what the surviving zone does
+ * @param obstacle why the plan cannot be applied; empty if it can
+ * @param outcome the expected result of the check after the repair
+ */
+public record RepairPlan(
+        List<Step> steps, boolean twoZones, String obstacle, ResilienceReport outcome) {
+    /**
+     * One change.
+     *
+     * @param group empty for the controller's voters
+     * @param setting {@code voters}, {@code master} or the name of a group option
+     */
+    public record Step(String group, String setting, String before, String after) {
+        static final String VOTERS = "voters";
+        static final String MASTER = "master";
+    }
+}

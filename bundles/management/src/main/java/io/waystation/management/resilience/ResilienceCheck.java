@@ -1,0 +1,179 @@
+package io.waystation.management.resilience;
+
+import io.waystation.management.resilience.ClusterLayout.Health;
+import io.waystation.management.resilience.Finding.Kind;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Evaluates the loss of each node and each zone of a layout. Immutable. */
+public final class ResilienceCheck {
+    private final ClusterLayout layout;
+
+    public ResilienceCheck(ClusterLayout layout) {
+        this.layout = layout;
+    }
+
+    /**
+     * @param crowded the nodes that should hand a master over
+     */
+    ResilienceReport report(List<String> crowded) {
+        List<String> zones = List.copyOf(layout.zones().keySet());
+        boolean hasZones = zones.size() > 1;
+        List<Finding> nodeLoss = nodeLoss();
+        List<Finding> zoneLoss = hasZones ? zoneLoss() : List.of();
+        List<Finding> all = new ArrayList<>(faults());
+        all.addAll(nodeLoss);
+        all.addAll(zoneLoss);
+        if (!hasZones && layout.nodes().size() > 1) {
+            all.add(Kind.SINGLE_ZONE.of("", zones));
+        }
+        Kind.MASTERS_UNBALANCED.ifAny("", crowded).forEach(all::add);
+        for (GroupLayout group : layout.groups()) {
+            if (group.degradesCopies() || group.degradesZones()) {
+                all.add(Kind.DEGRADES.of(group.name(), List.of()));
+            }
+            if (!group.portConflict().isEmpty()) {
+                all.add(Kind.VIP_PORT_OVERLAP.of(group.name(), List.of(group.portConflict())));
+            }
+        }
+        all.sort(Comparator.comparing(Finding::severity));
+        return new ResilienceReport(
+                nodeLoss.isEmpty() && hasNoError(all),
+                nodeLoss.isEmpty(),
+                hasZones && hasNoError(zoneLoss),
+                layout.nodes().size(),
+                zones,
+                all);
+    }
+
+    /** Returns what is down or out of sync now; empty if the cluster is healthy. */
+    public List<Finding> faults() {
+        List<Finding> faults = new ArrayList<>();
+        Kind.NODE_UNREACHABLE
+                .ifAny("", layout.ids(node -> !node.isReachable()))
+                .forEach(faults::add);
+        List<String> stopped =
+                layout.ids(
+                        node ->
+                                node.health() == Health.NOT_VOTING
+                                        && layout.voters().contains(node.id()));
+        Kind.VOTER_STOPPED.ifAny("", stopped).forEach(faults::add);
+        for (GroupLayout group : layout.groups()) {
+            if (group.master().isEmpty()) {
+                faults.add(Kind.NO_MASTER.of(group.name(), List.of()));
+            }
+            Kind.OUT_OF_SYNC
+                    .ifAny(group.name(), without(group.members(), group.inSync()))
+                    .forEach(faults::add);
+        }
+        return faults;
+    }
+
+    /** Returns whether the controller, routing and all groups stay available without a node. */
+    public boolean isAvailableWithout(String node) {
+        Set<String> lost = Set.of(node);
+        return !stopsController(lost)
+                && !stopsRouting(lost)
+                && layout.groups().stream().noneMatch(group -> stopsWrites(group, lost));
+    }
+
+    private List<Finding> nodeLoss() {
+        if (layout.nodes().size() == 1) {
+            return List.of(Kind.STANDALONE.of("", List.of()));
+        }
+        List<Finding> found = new ArrayList<>();
+        Kind.NODE_STOPS_CONTROLLER.ifAny("", nodes(this::stopsController)).forEach(found::add);
+        Kind.NODE_STOPS_ROUTING.ifAny("", nodes(this::stopsRouting)).forEach(found::add);
+        for (GroupLayout group : layout.groups()) {
+            Kind.NODE_STOPS_WRITES
+                    .ifAny(group.name(), nodes(lost -> stopsWrites(group, lost)))
+                    .forEach(found::add);
+            Kind.NODE_LOSES_MESSAGES
+                    .ifAny(group.name(), nodes(lost -> losesMessages(group, lost)))
+                    .forEach(found::add);
+        }
+        return found;
+    }
+
+    private List<Finding> zoneLoss() {
+        List<Finding> found = new ArrayList<>();
+        Kind.ZONE_STOPS_CONTROLLER.ifAny("", zones(this::stopsController)).forEach(found::add);
+        Kind.ZONE_STOPS_ROUTING.ifAny("", zones(this::stopsRouting)).forEach(found::add);
+        for (GroupLayout group : layout.groups()) {
+            List<String> stopping = zones(lost -> stopsWrites(group, lost));
+            List<String> pausing =
+                    zones(lost -> stopsWrites(group, lost) && pausesWrites(group, lost));
+            Kind.ZONE_STOPS_WRITES
+                    .ifAny(group.name(), without(stopping, pausing))
+                    .forEach(found::add);
+            Kind.ZONE_PAUSES_WRITES.ifAny(group.name(), pausing).forEach(found::add);
+            Kind.ZONE_LOSES_MESSAGES
+                    .ifAny(group.name(), zones(lost -> losesMessages(group, lost)))
+                    .forEach(found::add);
+        }
+        return found;
+    }
+
+    private boolean stopsController(Set<String> lost) {
+        List<String> voting =
+                layout.ids(
+                        node -> node.health() == Health.UP && layout.voters().contains(node.id()));
+        return !Collections.disjoint(layout.voters(), lost)
+                && without(voting, lost).size() <= layout.voters().size() / 2;
+    }
+
+    private boolean stopsRouting(Set<String> lost) {
+        List<String> running =
+                layout.ids(node -> node.isReachable() && node.roles().contains("nameserver"));
+        return !running.isEmpty() && lost.containsAll(running);
+    }
+
+    private boolean stopsWrites(GroupLayout group, Set<String> lost) {
+        int needed = group.degradesCopies() ? 1 : group.copies();
+        return !Collections.disjoint(group.members(), lost)
+                && (without(group.inSync(), lost).size() < needed || pausesWrites(group, lost));
+    }
+
+    /** The group has a master, which refuses writes because {@code belowMinZones} says so. */
+    private boolean pausesWrites(GroupLayout group, Set<String> lost) {
+        List<String> left = without(group.inSync(), lost);
+        boolean hasMaster = left.size() >= (group.isRaft() ? group.copies() : 1);
+        return hasMaster
+                && group.minZones() > 1
+                && !group.degradesZones()
+                && layout.zoneCount(left) < group.minZones();
+    }
+
+    /** The lost nodes are the only ones in sync, or may acknowledge a message on their own. */
+    private static boolean losesMessages(GroupLayout group, Set<String> lost) {
+        long replicas = group.members().stream().filter(lost::contains).count();
+        return (!group.inSync().isEmpty() && lost.containsAll(group.inSync()))
+                || (group.minZones() == 1 && replicas >= group.copies());
+    }
+
+    private List<String> nodes(Predicate<Set<String>> whenLost) {
+        return layout.ids(node -> whenLost.test(Set.of(node.id())));
+    }
+
+    private List<String> zones(Predicate<Set<String>> whenLost) {
+        return layout.zones().entrySet().stream()
+                .filter(zone -> whenLost.test(zone.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static List<String> without(List<String> all, Collection<String> removed) {
+        return all.stream().filter(each -> !removed.contains(each)).toList();
+    }
+
+    private static boolean hasNoError(List<Finding> findings) {
+        return findings.stream().noneMatch(finding -> finding.severity() == Finding.Severity.ERROR);
+    }
+}

@@ -1,0 +1,149 @@
+package io.waystation.management.resilience;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.management.resilience.ClusterLayout.Health;
+import io.waystation.management.resilience.ClusterLayout.Member;
+import io.waystation.spi.replication.GroupOptions.BelowMinimum;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+
+/** Layouts are written as one zone letter per node; {@code w} is a witness. */
+class ResilienceCheckTest {
+    private static ClusterLayout layout(
+            String zones, String voters, String members, String... options) {
+        List<Member> nodes = new ArrayList<>();
+        for (int i = 0; i < zones.length(); i++) {
+            char zone = zones.charAt(i);
+            nodes.add(
+                    new Member(
+                            "n" + (nodes.size() + 1),
+                            "" + zone,
+                            zone == 'w' ? List.of("nameserver") : List.of("nameserver", "broker"),
+                            Health.UP,
+                            true));
+        }
+        Map<String, String> all = new HashMap<>(Map.of("strategy", "sync"));
+        for (int i = 0; i < options.length; i += 2) {
+            all.put(options[i], options[i + 1]);
+        }
+        return new ClusterLayout(
+                nodes,
+                ids(voters),
+                List.of(new GroupLayout("g1", ids(members), ids(members), "n1", all, "")));
+    }
+
+    private static List<String> ids(String digits) {
+        return digits.chars().mapToObj(digit -> "n" + (char) digit).toList();
+    }
+
+    private static ResilienceReport report(ClusterLayout layout) {
+        return new ResilienceCheck(layout).report(List.of());
+    }
+
+    private static String findings(ClusterLayout layout) {
+        return report(layout).findings().stream()
+                .map(finding -> finding.kind().name() + finding.subjects())
+                .collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void aClusterGrownFromOneNodeFailsUntilItIsRepaired() {
+        ClusterLayout grown = layout("aaa", "1", "1", "minInSync", "1");
+        assertEquals(
+                "NODE_STOPS_CONTROLLER[n1] NODE_STOPS_WRITES[n1] NODE_LOSES_MESSAGES[n1]"
+                        + " SINGLE_ZONE[a]",
+                findings(grown));
+        assertFalse(report(grown).passed());
+
+        ClusterLayout repaired = RepairPlanner.repair(grown, null);
+        assertEquals(layout("aaa", "123", "123", "minInSync", "2"), repaired);
+        assertTrue(report(repaired).passed());
+        assertFalse(report(repaired).survivesZoneLoss());
+    }
+
+    @Test
+    void twoRoomsNeedTheWitnessAndMinZones() {
+        ClusterLayout rooms = layout("aabbw", "123", "123");
+        assertEquals(
+                "ZONE_STOPS_CONTROLLER[a] ZONE_STOPS_WRITES[a] ZONE_LOSES_MESSAGES[a]",
+                findings(rooms));
+
+        ClusterLayout pausing = RepairPlanner.repair(rooms, BelowMinimum.REFUSE);
+        assertEquals(ids("135"), pausing.voters());
+        assertEquals(ids("1234"), pausing.groups().getFirst().members());
+        assertEquals("ZONE_PAUSES_WRITES[a, b]", findings(pausing));
+        assertEquals("DEGRADES[]", findings(RepairPlanner.repair(rooms, BelowMinimum.DEGRADE)));
+    }
+
+    @Test
+    void oneReplicaPerRoomKeepsWritingOnlyByDegrading() {
+        ClusterLayout rooms = layout("abw", "1", "1");
+        assertEquals("DEGRADES[]", findings(RepairPlanner.repair(rooms, BelowMinimum.DEGRADE)));
+        assertEquals(
+                "NODE_STOPS_WRITES[n1, n2] ZONE_PAUSES_WRITES[a, b]",
+                findings(RepairPlanner.repair(rooms, BelowMinimum.REFUSE)));
+    }
+
+    @Test
+    void reportsWhatNoRepairCanFix() {
+        assertEquals(
+                "ZONE_STOPS_WRITES[a] DEGRADES[]",
+                findings(
+                        RepairPlanner.repair(
+                                layout("aabbw", "135", "123", "strategy", "raft"),
+                                BelowMinimum.DEGRADE)));
+        assertEquals(
+                "NODE_LOSES_MESSAGES[n1, n2, n3] SINGLE_ZONE[a]",
+                findings(
+                        RepairPlanner.repair(
+                                layout("aaa", "123", "123", "strategy", "async"), null)));
+    }
+
+    @Test
+    void aStoppedVoterDoesNotCount() {
+        ClusterLayout healthy = layout("aaa", "123", "123");
+        List<Member> nodes = new ArrayList<>(healthy.nodes());
+        nodes.set(2, new Member("n3", "a", List.of("broker"), Health.NOT_VOTING, true));
+
+        assertEquals(
+                "VOTER_STOPPED[n3] NODE_STOPS_CONTROLLER[n1, n2] SINGLE_ZONE[a]",
+                findings(new ClusterLayout(nodes, healthy.voters(), healthy.groups())));
+    }
+
+    @Test
+    void everyRepairIsCompleteAfterOneRun() {
+        Random random = new Random(1);
+        for (int i = 0; i < 500; i++) {
+            String zones =
+                    random.ints(3 + random.nextInt(6), 'a', 'e')
+                            .mapToObj(Character::toString)
+                            .collect(Collectors.joining());
+            ClusterLayout before =
+                    layout(
+                            zones,
+                            "123".substring(random.nextInt(3)),
+                            "321".substring(random.nextInt(3)),
+                            "minInSync",
+                            "" + (1 + random.nextInt(3)));
+
+            ClusterLayout repaired = RepairPlanner.repair(before, BelowMinimum.DEGRADE);
+
+            assertEquals(repaired, RepairPlanner.repair(repaired, BelowMinimum.DEGRADE));
+            assertTrue(report(repaired).survivesNodeLoss(), repaired::toString);
+            assertEquals(
+                    before.zones().size() >= 3,
+                    report(repaired).survivesZoneLoss(),
+                    repaired::toString);
+        }
+    }
+}
