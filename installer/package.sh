@@ -125,7 +125,8 @@ stage_system() {
   ln -s ../../share/waystation "$root/usr/lib/waystation/docs"
   ln -s ../../waystation "$share/doc/waystation/manual"
   install -D "$linux/waystation" "$root/usr/bin/waystation"
-  install -D -t "$root/usr/lib/waystation/libexec" "$linux"/{post-install,open-console}
+  install -D -t "$root/usr/lib/waystation/libexec" "$linux"/{post-install,publish-release,open-console}
+  install -m 644 -t "$share/waystation" "$linux/floating-address.conf"
   install -D -m 644 -t "$root/etc/waystation" "$tree"/etc/{jvm.options,logback.xml}
   install -D -m 644 -t "$share/applications" "$linux/waystation.desktop"
   gzip -9n < "$linux/waystation.1" > "$share/man/man1/waystation.1.gz"

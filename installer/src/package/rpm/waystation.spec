@@ -26,16 +26,6 @@ one service. The package includes its own Java runtime.
 mkdir -p "%{buildroot}"
 cp -al "%{staged}/." "%{buildroot}"
 
-%pre
-# A running node would load the new plugins into the old program.
-if [ "$1" -gt 1 ]; then
-  if [ -d /run/systemd/system ] && systemctl is-active waystation.service | grep -qxE 'active|activating'; then
-    touch /run/waystation.was-running
-    systemctl stop waystation.service
-  fi
-  [ ! -e /var/lib/waystation/data/node.state ] || waystation stop --home /var/lib/waystation
-fi
-
 %post
 /usr/lib/waystation/libexec/post-install prepare || exit
 [ ! -d /run/systemd/system ] || systemctl daemon-reload
@@ -51,14 +41,12 @@ if [ "$1" -eq 0 ]; then
 fi
 
 %postun
+[ "$1" -ne 0 ] || rm -rf /usr/lib/waystation-releases
 [ ! -d /run/systemd/system ] || systemctl daemon-reload || :
 
 %posttrans
 # Only now have the jars of the old version been removed.
-if [ -e /run/waystation.was-running ]; then
-  rm /run/waystation.was-running
-  systemctl start waystation.service || :
-fi
+/usr/lib/waystation/libexec/post-install publish
 
 %files
 %defattr(-,root,root,-)

@@ -64,6 +64,11 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
         }
     }
 
+    boolean isVoting() {
+        VoterSeat here = seat;
+        return here != null && here.isRunning();
+    }
+
     NodeMastership mastership() {
         return mastership;
     }

@@ -176,6 +176,11 @@ final class VoterSeat implements AutoCloseable {
         return environment.random().nextInt(1, Integer.MAX_VALUE);
     }
 
+    boolean isRunning() {
+        VoterHost here = voter;
+        return here != null && !here.hasFailed();
+    }
+
     void disconnected(NodeId peer) {
         VoterHost here = voter;
         if (here != null) {

@@ -44,8 +44,11 @@ public record Installation(Path root) {
         return root.resolve("plugins");
     }
 
+    /** Returns the command of the current release, which may be newer than this one. */
     public Path script() {
-        return root.resolve("bin").resolve("waystation");
+        return Path.of(System.getProperty("waystation.current", root.toString()))
+                .resolve("bin")
+                .resolve("waystation");
     }
 
     /** Returns the command line that runs a node in the foreground. */

@@ -63,7 +63,7 @@ public final class RestartCoordinator implements ChannelListener {
     }
 
     /** When a node was started, in ms since 1970; 0 while it has not told. */
-    long startedMs(String node) {
+    public long startedMs(String node) {
         return startedMs.getOrDefault(new NodeId(node), 0L);
     }
 
@@ -73,7 +73,7 @@ public final class RestartCoordinator implements ChannelListener {
      * @param who wants it, for its log
      * @throws ManagementException FAILED when there is no connection to it
      */
-    void restart(String node, String who) {
+    public void restart(String node, String who) {
         NodeId wanted = new NodeId(node);
         if (wanted.equals(transport.self())) {
             SOON.execute(this::restart);

@@ -17,10 +17,12 @@ public record RepairPlan(
      * One change.
      *
      * @param group empty for the controller's voters
-     * @param setting {@code voters}, {@code master} or the name of a group option
+     * @param setting {@code voters}, {@code master}, {@code inSync} (replicas catch up) or the name
+     *     of a group option
      */
     public record Step(String group, String setting, String before, String after) {
         static final String VOTERS = "voters";
         static final String MASTER = "master";
+        static final String IN_SYNC = "inSync";
     }
 }

@@ -6,6 +6,7 @@ import io.waystation.controller.Election;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.KeyValueStore;
 import io.waystation.controller.KeyValues;
+import io.waystation.controller.LocalVoter;
 import io.waystation.controller.MastershipAdmin;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -125,6 +126,12 @@ public final class Controller {
      */
     public <T> T document(Function<ConfigurationDocument, CompletionStage<T>> question) {
         return ask(ConfigurationDocument.class, question).orElseThrow(Controller::alone);
+    }
+
+    /** Returns whether a controller voter is running on this node. */
+    public boolean isVoting() {
+        return ask(LocalVoter.class, voter -> CompletableFuture.completedStage(voter.isRunning()))
+                .orElse(false);
     }
 
     public static ManagementException alone() {

@@ -281,8 +281,13 @@ class PackagesTest {
         system.run(
                 "WAYSTATION_NODE_ID=renamed waystation setup; echo -Dkept=1 >>"
                         + " /etc/waystation/jvm.options");
-        // A running service comes back even if it is not started at boot.
-        system.run("systemctl disable waystation; cd next\n" + install);
+        String before = system.run("systemctl show -P MainPID waystation");
+        assertContains(
+                "keeps its previous release",
+                system.run("systemctl disable waystation; cd next\n" + install));
+        assertEquals(before, system.run("systemctl show -P MainPID waystation"));
+        assertServesTheMessage(system);
+        system.run("waystation cluster upgrade --allow-downtime");
         assertServesTheMessage(system);
         assertContains(NEXT_VERSION, system.run("waystation status"));
         system.run("grep -q Dkept=1 /proc/$(systemctl show -P MainPID waystation)/cmdline");
@@ -290,7 +295,7 @@ class PackagesTest {
 
     private static void assertRemovalKeepsData(Shell system, String remove, String install)
             throws Exception {
-        system.run(remove + "test ! -e /usr/lib/waystation");
+        system.run(remove + "test ! -e /usr/lib/waystation -a ! -e /usr/lib/waystation-releases");
         assertEquals("inactive", system.run("systemctl is-active waystation || true"));
         system.run(install);
         assertServesTheMessage(system);

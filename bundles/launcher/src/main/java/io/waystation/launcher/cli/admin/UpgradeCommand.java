@@ -14,11 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** {@code waystation cluster}: feature levels and the last step of an upgrade. */
+/** {@code waystation cluster}: resilience, feature levels and upgrades. */
 @Command(
         name = "cluster",
-        description = "Shows the cluster id and feature levels; finalizes an upgrade.",
-        subcommands = {UpgradeCommand.Status.class, UpgradeCommand.Finalize.class})
+        description = "Checks, repairs and upgrades the cluster.",
+        subcommands = {
+            UpgradeCommand.Status.class,
+            CheckCommand.class,
+            RepairCommand.class,
+            RollingUpgradeCommand.class,
+            UpgradeCommand.Finalize.class
+        })
 public final class UpgradeCommand extends CommandGroup {
 
     @Command(

@@ -1,0 +1,195 @@
+package io.waystation.management.resilience;
+
+import io.waystation.controller.Configuration;
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.ControllerView;
+import io.waystation.controller.GroupRecord;
+import io.waystation.controller.PortAllocator;
+import io.waystation.management.ManagementException;
+import io.waystation.management.cluster.Nodes;
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.GroupReader;
+import io.waystation.management.connect.Replica;
+import io.waystation.management.resilience.ClusterLayout.Health;
+import io.waystation.management.resilience.ClusterLayout.Member;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.state.Controller;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.ClusterUpgrade;
+import io.waystation.spi.replication.GroupOptions;
+import io.waystation.spi.replication.ZonePolicy;
+import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.topology.NodeInfo;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Collects the layout from the controller, the replicas and the nodes. Thread-safe; blocks. */
+public final class LayoutReader {
+    private static final NodeCall<Probe, NodeHealth> HEALTH =
+            new NodeCall<>("node.health", Probe.class, NodeHealth.class, Duration.ofSeconds(5));
+
+    private final GroupReader groups;
+    private final NodeCalls calls;
+    private final Nodes.Self self;
+    private final ClusterUpgrade upgrade;
+
+    /** Requests the health of a node. */
+    public record Probe(String sender) {}
+
+    /** What a node reports about itself. */
+    public record NodeHealth(String zone, List<String> roles, boolean voting) {}
+
+    public LayoutReader(
+            GroupReader groups, NodeCalls calls, Nodes.Self self, ClusterUpgrade upgrade) {
+        this.groups = groups;
+        this.calls = calls;
+        this.self = self;
+        this.upgrade = upgrade;
+    }
+
+    /** Makes this node answer the probes of all nodes. */
+    public static void serve(NodeCalls calls, Nodes.Self self, Controller controller) {
+        calls.serve(HEALTH, _ -> new NodeHealth(self.zone(), self.roles(), controller.isVoting()));
+    }
+
+    /**
+     * @throws ManagementException FAILED while the controller has no leader
+     */
+    public ClusterLayout read() {
+        return layout(groups.read());
+    }
+
+    GroupReader.Reading readGroups() {
+        return groups.read();
+    }
+
+    int featureLevel() {
+        return upgrade.status(Set.of()).featureLevel();
+    }
+
+    ClusterLayout layout(GroupReader.Reading reading) {
+        ControllerView view = reading.view();
+        ControllerState state = view == null ? ControllerState.EMPTY : view.state();
+        List<Member> nodes = nodes(state);
+        List<String> reachable =
+                nodes.stream().filter(Member::isReachable).map(Member::id).toList();
+        return new ClusterLayout(
+                nodes,
+                state.voters().nodes().stream().map(NodeId::value).sorted().toList(),
+                reading.groups().stream()
+                        .map(
+                                group ->
+                                        view == null
+                                                ? standalone(group)
+                                                : replicated(group, view, reachable))
+                        .toList());
+    }
+
+    /** Probes all nodes in parallel. */
+    List<Member> nodes(ControllerState state) {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<CompletableFuture<Member>> probes =
+                    self.addresses().keySet().stream()
+                            .sorted()
+                            .map(
+                                    id ->
+                                            CompletableFuture.supplyAsync(
+                                                    () -> probe(id, state), threads))
+                            .toList();
+            return probes.stream().map(CompletableFuture::join).toList();
+        }
+    }
+
+    private Member probe(String id, ControllerState state) {
+        boolean isEligible =
+                !state.topology().leavingNodes().contains(new NodeId(id))
+                        && !state.configuration()
+                                .values()
+                                .containsKey(Configuration.drainedKey(id));
+        try {
+            NodeHealth node = calls.call(id, HEALTH, new Probe(self.id()));
+            return new Member(
+                    id,
+                    ClientZones.canonical(node.zone()),
+                    node.roles(),
+                    node.voting() ? Health.UP : Health.NOT_VOTING,
+                    isEligible);
+        } catch (ManagementException noResponse) {
+            NodeInfo known = state.topology().nodes().get(new NodeId(id));
+            if (known != null) {
+                return new Member(
+                        id,
+                        ClientZones.canonical(known.zone()),
+                        known.roles(),
+                        Health.UNREACHABLE,
+                        isEligible);
+            }
+            // The first release answers no probe; assume its default roles.
+            boolean isFirstRelease =
+                    upgrade.status(Set.of()).nodes().stream()
+                            .anyMatch(node -> node.node().equals(id) && node.supportedLevel() == 1);
+            return new Member(
+                    id,
+                    "",
+                    List.of("nameserver", "broker"),
+                    isFirstRelease ? Health.UP : Health.UNREACHABLE,
+                    false);
+        }
+    }
+
+    private static GroupLayout standalone(BrokerGroup group) {
+        return new GroupLayout(
+                group.name(),
+                group.members(),
+                group.members(),
+                group.master(),
+                Map.of(GroupOptions.STRATEGY, "single"),
+                "");
+    }
+
+    private static GroupLayout replicated(
+            BrokerGroup group, ControllerView view, List<String> reachable) {
+        GroupName name = new GroupName(group.name());
+        GroupRecord record = Objects.requireNonNull(view.state().group(name));
+        Map<String, Map<String, String>> reported = new TreeMap<>();
+        view.replicas().stream()
+                .filter(replica -> replica.group().equals(name))
+                .forEach(replica -> reported.put(replica.node().value(), replica.options()));
+        Map<String, String> options = new TreeMap<>(ZonePolicy.of(Map.of()).asMap());
+        options.put(GroupOptions.STRATEGY, group.strategy());
+        reported.values().forEach(options::putAll);
+        options.putAll(reported.getOrDefault(group.master(), Map.of()));
+        options.putAll(record.options());
+        // The replicas of a mirror site publish no route, but they report to their controller.
+        List<String> inSync =
+                group.replicas().stream()
+                        .filter(
+                                replica ->
+                                        replica.inSync()
+                                                && !replica.inDoubt()
+                                                && reachable.contains(replica.node()))
+                        .filter(
+                                replica ->
+                                        replica.state() == Replica.State.MASTER
+                                                || reported.containsKey(replica.node()))
+                        .map(Replica::node)
+                        .toList();
+        return new GroupLayout(
+                group.name(),
+                record.wanted().stream().map(NodeId::value).toList(),
+                inSync,
+                inSync.contains(group.master()) ? group.master() : "",
+                options,
+                PortAllocator.conflict(view.state().topology(), name).orElse(""));
+    }
+}

@@ -1,0 +1,44 @@
+package io.waystation.management.upgrade;
+
+import java.util.Map;
+
+/**
+ * The release that a node runs and the one that it would run after a restart.
+ *
+ * @param running empty if the node does not respond
+ * @param startedMs the start of its process, in milliseconds since the epoch; 0 if unknown
+ * @param routes the master of each group according to the node's name server; empty without one
+ * @param progress of the last rolling upgrade that this node has coordinated since it started
+ */
+public record NodeRelease(
+        String node,
+        String running,
+        String installed,
+        long startedMs,
+        Map<String, String> routes,
+        Progress progress) {
+    /** The phase of a rolling upgrade. */
+    public enum Phase {
+        IDLE,
+        RUNNING,
+        FAILED
+    }
+
+    /**
+     * The state of a rolling upgrade.
+     *
+     * @param message the current step or the reason for the failure, in English
+     * @param timeMs when it changed, in milliseconds since the epoch
+     */
+    public record Progress(Phase phase, String message, long timeMs) {
+        static final Progress NONE = new Progress(Phase.IDLE, "", 0);
+
+        static Progress now(Phase phase, String message) {
+            return new Progress(phase, message, System.currentTimeMillis());
+        }
+    }
+
+    static NodeRelease unknown(String node) {
+        return new NodeRelease(node, "", "", 0, Map.of(), Progress.NONE);
+    }
+}

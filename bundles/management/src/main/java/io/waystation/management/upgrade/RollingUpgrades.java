@@ -1,0 +1,74 @@
+package io.waystation.management.upgrade;
+
+import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Role;
+
+import java.time.Duration;
+
+/** Restarts the nodes into their installed release on behalf of one user. Thread-safe. */
+public final class RollingUpgrades {
+    public static final Action UPGRADE_CLUSTER =
+            Action.of("UPGRADE_CLUSTER", Role.OPERATOR).previewedBy(Role.VIEWER);
+
+    /** The default time for one node to restart and catch up, in seconds. */
+    public static final int NODE_TIMEOUT_S = 300;
+
+    private static final int NODE_TIMEOUT_S_MAX = 86_400;
+
+    private final ActionContext context;
+    private final UpgradeCoordinator coordinator;
+
+    public RollingUpgrades(ActionContext context, UpgradeCoordinator coordinator) {
+        this.context = context;
+        this.coordinator = coordinator;
+    }
+
+    /**
+     * @param all whether to include nodes that already run their installed release
+     */
+    @Endpoint(
+            route = "GET /cluster/upgrade",
+            action = "UPGRADE_CLUSTER",
+            summary = "Previews a rolling upgrade, or reports its progress")
+    public RollingPlan status(@Default("false") boolean all) {
+        return context.preview(UPGRADE_CLUSTER, () -> coordinator.plan(all));
+    }
+
+    /**
+     * Starts the upgrade and returns its plan. This node restarts last.
+     *
+     * @throws ManagementException CONFLICT if the cluster is unhealthy or is being upgraded
+     */
+    @Endpoint(
+            route = "POST /cluster/upgrade",
+            action = "UPGRADE_CLUSTER",
+            summary = "Starts restarting the nodes, one at a time, into their installed release")
+    public RollingPlan start(
+            @Default("false") boolean all,
+            @Default("false") boolean allowDowntime,
+            @Default("" + NODE_TIMEOUT_S) int nodeTimeoutSeconds) {
+        return context.apply(
+                UPGRADE_CLUSTER,
+                new Change(
+                        all ? "all nodes" : "outdated nodes",
+                        "",
+                        allowDowntime ? "downtime allowed" : ""),
+                () ->
+                        coordinator.start(
+                                all, allowDowntime, timeout(nodeTimeoutSeconds), context.user()));
+    }
+
+    private static Duration timeout(int seconds) {
+        if (seconds < 1 || seconds > NODE_TIMEOUT_S_MAX) {
+            throw new ManagementException(
+                    Reason.INVALID, "nodeTimeoutSeconds must be from 1 to " + NODE_TIMEOUT_S_MAX);
+        }
+        return Duration.ofSeconds(seconds);
+    }
+}

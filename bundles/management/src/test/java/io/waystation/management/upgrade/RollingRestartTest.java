@@ -1,0 +1,88 @@
+package io.waystation.management.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.resilience.ClusterLayout;
+import io.waystation.management.resilience.ClusterLayout.Health;
+import io.waystation.management.resilience.ClusterLayout.Member;
+import io.waystation.management.resilience.GroupLayout;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+class RollingRestartTest {
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+
+    private final List<String> restarted = new ArrayList<>();
+    private String lagsAfterRestart = "";
+    private String losesRoutesAfterRestart = "";
+
+    private RollingPlan observe() {
+        List<String> inSync =
+                NODES.stream()
+                        .filter(
+                                node ->
+                                        !(restarted.contains(node)
+                                                && node.equals(lagsAfterRestart)))
+                        .toList();
+        ClusterLayout layout =
+                new ClusterLayout(
+                        NODES.stream()
+                                .map(node -> new Member(node, "a", List.of(), Health.UP, true))
+                                .toList(),
+                        NODES,
+                        List.of(
+                                new GroupLayout(
+                                        "g1",
+                                        NODES,
+                                        inSync,
+                                        "n1",
+                                        Map.of("strategy", "sync"),
+                                        "")));
+        return RollingPlan.of(layout, NODES.stream().map(this::release).toList(), "n1", false);
+    }
+
+    private NodeRelease release(String node) {
+        boolean isNew = restarted.contains(node);
+        return new NodeRelease(
+                node,
+                isNew ? "2" : "1",
+                "2",
+                isNew ? 2 : 1,
+                Map.of("g1", isNew && node.equals(losesRoutesAfterRestart) ? "" : "n1"),
+                NodeRelease.Progress.NONE);
+    }
+
+    private void upgrade() throws InterruptedException {
+        new RollingRestart(this::observe, restarted::add, _ -> {}, Duration.ZERO, Duration.ZERO)
+                .run(observe());
+    }
+
+    @Test
+    void stopsAtTheFirstUnhealthyNodeAndResumesWithTheCoordinatorLast() throws Exception {
+        lagsAfterRestart = "n2";
+        assertEquals(
+                "The upgrade stopped at node n2, which did not recover within 0 s. Group g1 has"
+                        + " replicas that are not in sync: n2.",
+                assertThrows(ManagementException.class, this::upgrade).getMessage());
+        assertEquals(List.of("n2"), restarted);
+        assertEquals(List.of("n3", "n1"), observe().interrupting());
+
+        lagsAfterRestart = "";
+        upgrade();
+        assertEquals(List.of("n2", "n3", "n1"), restarted);
+    }
+
+    @Test
+    void stopsIfAnUpgradedNameServerDoesNotLearnTheRoutes() {
+        losesRoutesAfterRestart = "n2";
+        assertThrows(ManagementException.class, this::upgrade);
+        assertEquals(List.of("n2"), restarted);
+    }
+}
