@@ -108,6 +108,9 @@ public final class Drill {
     public DrillReport run() {
         cluster.start(START_LIMIT);
         cluster.awaitInSync(START_LIMIT);
+        if (options.faults().contains(Fault.KILL_ZONE)) {
+            cluster.prepareForZoneLoss(START_LIMIT);
+        }
         try (Waystation client = connect();
                 Load load = load(client.admin())) {
             long startNs = System.nanoTime();

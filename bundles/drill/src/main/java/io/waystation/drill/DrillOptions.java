@@ -42,6 +42,12 @@ public record DrillOptions(
         if (!limit.isPositive()) {
             throw new IllegalArgumentException("the time limit must be positive: " + limit);
         }
+        if (faults.contains(Fault.KILL_ZONE)
+                && plan.nodeNames().stream().map(plan::zone).distinct().count() < 3) {
+            throw new IllegalArgumentException(
+                    "kill-zone needs three zones: -D node.zone=east,west,witness, or"
+                            + " east,west,north for raft");
+        }
         faults = List.copyOf(faults);
     }
 }

@@ -17,6 +17,7 @@ public enum Fault {
     CUT_CONTROLLER("cut-controller", "like cut, only towards nodes without its groups"),
     FLAP("flap", "a master's connections fail and recover every 0.5 s for 10 s"),
     RESTART_ALL("restart-all", "kill -9 of all nodes, which are started again"),
+    KILL_ZONE("kill-zone", "kill -9 of all nodes in the zone of a group's master"),
     SWITCHOVER("switchover", "the primary role moves to the other site"),
     SITE_KILL("site-kill", "kill -9 of all nodes of the primary site"),
     SITE_CUT("site-cut", "the primary site is cut off from the mirror and the witness"),

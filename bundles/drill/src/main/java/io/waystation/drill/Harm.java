@@ -46,6 +46,7 @@ final class Harm {
         List<String> others = others(node);
         switch (fault) {
             case KILL, KILL_MASTER, KILL_SLAVE -> cluster.kill(node);
+            case KILL_ZONE -> cluster.killAll(cluster.plan().zoneOf(node));
             case STOP -> cluster.stop(node);
             case PAUSE, STALL -> cluster.pause(node);
             case CUT, FLAP -> cables().cut(node, others, BOTH_WAYS);
@@ -74,7 +75,7 @@ final class Harm {
                 cables().mend();
             }
             case FLAP -> flap(node);
-            case RESTART_ALL -> cluster.start(startLimit);
+            case RESTART_ALL, KILL_ZONE -> cluster.start(startLimit);
             default -> throw new IllegalArgumentException(fault.word() + " is not a node fault");
         }
     }

@@ -29,7 +29,7 @@ record Availability(ClusterPlan plan) {
                 "not in sync: ",
                 status,
                 (site, group) ->
-                        inSync(site, group) == group.nodes().size()
+                        inSync(site, group) >= group.nodes().size()
                                 && site.replicas(group.name()).stream()
                                         .noneMatch(ReplicaStatus::isDown));
     }

@@ -186,16 +186,13 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
         }
         settings.put("broker.strategy", plan.strategy());
         settings.putAll(plan.sortedSettings());
-        settings.computeIfPresent("node.zone", (key, zones) -> zone(zones, node));
+        settings.computeIfPresent(ClusterPlan.ZONES, (_, _) -> plan.zone(node.name()));
+        if (plan.isVoteOnly(node.name())) {
+            settings.put("node.roles", "nameserver,console");
+        }
         StringBuilder text = new StringBuilder();
         settings.forEach((key, value) -> text.append(key).append(" = ").append(value).append('\n'));
         return text.toString();
-    }
-
-    /** Where there are several zones, nodes stand in them in turn; so replicas are in several. */
-    private static String zone(String zones, ClusterNode node) {
-        String[] all = zones.split(",", -1);
-        return all[(Integer.parseInt(node.name().substring(1)) - 1) % all.length];
     }
 
     private static String joined(Stream<String> parts) {

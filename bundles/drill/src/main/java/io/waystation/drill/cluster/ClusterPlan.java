@@ -22,6 +22,13 @@ public record ClusterPlan(
     /** The strategy of groups without a second replica. */
     public static final String SINGLE = "single";
 
+    /** The setting that lists the zones, which are assigned to the nodes in turn. */
+    public static final String ZONES = "node.zone";
+
+    /** Nodes of this zone vote and have no replicas. */
+    private static final String WITNESS_ZONE = "witness";
+
+    private static final int REPLICAS_IN_TWO_ROOMS = 4;
     private static final int NODES_MAX = 9;
     private static final int GROUPS_MAX = 64;
     private static final int REPLICAS_MAX = 3;
@@ -59,6 +66,22 @@ public record ClusterPlan(
         return "n" + (index + 1);
     }
 
+    /** Returns a node's zone; empty if the plan has no zones. */
+    public String zone(String node) {
+        String[] zones = settings.getOrDefault(ZONES, "").split(",", -1);
+        int number = node.equals(SiteLayout.WITNESS_NODE) ? 1 : Integer.parseInt(node.substring(1));
+        return zones[(number - 1) % zones.length];
+    }
+
+    /** Returns all nodes in the zone of a node. */
+    public List<String> zoneOf(String node) {
+        return nodeNames().stream().filter(other -> zone(other).equals(zone(node))).toList();
+    }
+
+    boolean isVoteOnly(String node) {
+        return !strategy.equals(SINGLE) && zone(node).equals(WITNESS_ZONE);
+    }
+
     /** In the order of their ports. */
     public List<String> nodeNames() {
         List<String> names = new ArrayList<>();
@@ -79,14 +102,20 @@ public record ClusterPlan(
     }
 
     List<Group> placement(String site) {
-        int replicas = strategy.equals(SINGLE) ? 1 : Math.min(nodes, REPLICAS_MAX);
+        List<String> brokers =
+                IntStream.rangeClosed(1, nodes)
+                        .mapToObj(number -> site + number)
+                        .filter(node -> !isVoteOnly(node))
+                        .toList();
+        int replicasMax = brokers.size() < nodes ? REPLICAS_IN_TWO_ROOMS : REPLICAS_MAX;
+        int replicas = strategy.equals(SINGLE) ? 1 : Math.min(brokers.size(), replicasMax);
         return IntStream.range(0, groups)
                 .mapToObj(
                         group ->
                                 new Group(
                                         "g" + (group + 1),
                                         IntStream.range(group, group + replicas)
-                                                .mapToObj(i -> site + (i % nodes + 1))
+                                                .mapToObj(i -> brokers.get(i % brokers.size()))
                                                 .toList()))
                 .toList();
     }

@@ -308,9 +308,15 @@ public final class LocalCluster implements AutoCloseable {
 
     /** SIGKILL for all nodes; returns when they have ended. */
     public void killAll() {
+        killAll(file.nodes().stream().map(ClusterNode::name).toList());
+    }
+
+    /** Sends SIGKILL to several nodes at once, and waits until they have ended. */
+    public void killAll(List<String> names) {
         try (ClusterLock lock = new ClusterLock(folder)) {
-            file.nodes().forEach(LocalCluster::kill);
-            awaitEnd(file.nodes(), KILL_LIMIT);
+            List<ClusterNode> nodes = names.stream().map(file::node).toList();
+            nodes.forEach(LocalCluster::kill);
+            awaitEnd(nodes, KILL_LIMIT);
         }
     }
 
@@ -386,6 +392,21 @@ public final class LocalCluster implements AutoCloseable {
                         return "one node was master of more groups than others";
                     } catch (ApiException e) {
                         return "masters are not balanced: " + e.getMessage();
+                    }
+                });
+    }
+
+    /** Runs the cluster repair, so that groups have {@code minZones} and write on in one zone. */
+    public void prepareForZoneLoss(Duration limit) {
+        patience.await(
+                limit,
+                () -> {
+                    try (ApiClient api = file.nodes().getFirst().api()) {
+                        JsonNode plan =
+                                api.post("/cluster/repair", Map.of("belowMinZones", "degrade"));
+                        return plan.path("steps").isEmpty() ? "" : "the repair is not complete";
+                    } catch (ApiException e) {
+                        return "the repair failed: " + e.getMessage();
                     }
                 });
     }

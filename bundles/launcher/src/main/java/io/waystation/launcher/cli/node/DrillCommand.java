@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -42,7 +43,7 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
             description = {
                 "Faults to inject in turn: kill and cut (a master that is the controller leader),",
                 "kill-master (any other master), kill-slave, stop, pause, stall, mute, deaf,",
-                "cut-controller, flap, restart-all; or, on two sites with a witness,",
+                "cut-controller, flap, restart-all, kill-zone; or, on two sites with a witness,",
                 "switchover, site-kill, site-cut, link-cut, witness-cut",
                 "(${DEFAULT-VALUE})."
             })
@@ -139,12 +140,23 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
         return chosen().stream().anyMatch(Fault::isOfSites);
     }
 
+    private Map<String, String> nodeSettings() {
+        Map<String, String> all = new HashMap<>(settings.overrides());
+        if (chosen().contains(Fault.KILL_ZONE)) {
+            // A witness has no vote in a Raft group.
+            all.putIfAbsent(
+                    ClusterPlan.ZONES,
+                    strategy.equals("raft") ? "east,west,north" : "east,west,witness");
+        }
+        return all;
+    }
+
     private ClusterPlan plan() {
         return new ClusterPlan(
                 nodes,
                 groups,
                 strategy,
-                settings.overrides(),
+                nodeSettings(),
                 hasSites() ? SiteLayout.TWO_AND_WITNESS : SiteLayout.ONE);
     }
 
