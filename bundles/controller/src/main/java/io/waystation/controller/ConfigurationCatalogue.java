@@ -8,6 +8,7 @@ import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.ZonePolicy;
+import io.waystation.spi.route.FloatingAddress;
 import io.waystation.spi.route.ZoneNetworks;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
@@ -68,7 +69,7 @@ public final class ConfigurationCatalogue {
 
     /** Group options that nodes at feature level 1 would ignore. */
     private static final Set<String> LEVEL_2_OPTIONS =
-            Set.of(ZonePolicy.MIN_ZONES, ZonePolicy.BELOW_MIN_ZONES);
+            Set.of(ZonePolicy.MIN_ZONES, ZonePolicy.BELOW_MIN_ZONES, FloatingAddress.OPTION);
 
     private static final Pattern NODE_KEY =
             Pattern.compile("node\\.([A-Za-z0-9._-]{1,64})\\." + Configuration.DRAINED);

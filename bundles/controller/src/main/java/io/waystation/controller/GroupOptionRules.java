@@ -2,8 +2,11 @@ package io.waystation.controller;
 
 import io.waystation.spi.Check;
 import io.waystation.spi.replication.ZonePolicy;
+import io.waystation.spi.route.FloatingAddress;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Validates group options against each other and against the topology. */
 public final class GroupOptionRules {
@@ -34,8 +37,41 @@ public final class GroupOptionRules {
                     policy.minZones(),
                     group.wanted(),
                     policy.zonesOf(group.wanted()));
+            Optional<FloatingAddress> address = FloatingAddress.of(group.options());
+            if (!address.equals(FloatingAddress.of(before.options()))
+                    || !before.wanted().containsAll(group.wanted())) {
+                address.ifPresent(floating -> checkFloating(next, group, floating.host()));
+            }
         }
         return next;
+    }
+
+    private static void checkFloating(ControllerState state, GroupRecord group, String host) {
+        Check.input(
+                state.groups().values().stream()
+                                .filter(
+                                        each ->
+                                                host.equals(
+                                                        each.options().get(FloatingAddress.OPTION)))
+                                .count()
+                        == 1,
+                "%s is the floating address of another group",
+                host);
+        Check.input(
+                state.topology().nodes().values().stream()
+                        .noneMatch(node -> node.endpoints().host().equals(host)),
+                "%s is the address of a node; a floating address must be unused",
+                host);
+        List<Integer> ports =
+                group.wanted().stream()
+                        .map(node -> state.topology().port(node, group.group()))
+                        .distinct()
+                        .toList();
+        Check.input(
+                ports.size() == 1 && ports.getFirst() != 0,
+                "A floating address needs the same fixed port on all replicas, but group %s has %s",
+                group.group(),
+                ports);
     }
 
     private static boolean lacksZones(GroupRecord group) {

@@ -49,6 +49,25 @@ public final class ReplicaControl {
                 refused);
     }
 
+    /** Returns how certain this replica's mastership is. Call it on the group's executor. */
+    public MasterClaim claim(long nowNs) {
+        AttachedReplica attached = participation.attached();
+        if (attached == null || !participation.isMaster()) {
+            return MasterClaim.NONE;
+        }
+        long leaseNs = attached.decisions().leaseUntilNs(participation.term());
+        if (attached.strategy().isSelfElected()
+                || (leaseNs != Long.MIN_VALUE && nowNs - leaseNs < 0)) {
+            return MasterClaim.CONFIRMED;
+        }
+        try {
+            attached.replica().checkWritable(participation.term());
+            return MasterClaim.UNCONFIRMED;
+        } catch (WaystationException fenced) {
+            return MasterClaim.NONE;
+        }
+    }
+
     /**
      * Takes a replica with wrong data out of the group. It never serves as master again. If the
      * replicas elect their own master, it keeps its vote until the others have a quorum without it,

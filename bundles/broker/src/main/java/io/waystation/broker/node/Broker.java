@@ -135,7 +135,7 @@ public final class Broker implements AutoCloseable {
 
             engine = new GroupEngine(setup(storeHost), store, environment, executor, new Events());
             engine.site().fence().configure(node.site().of(options.group()));
-            routes = new RoutePublisher(node.routes(), options, port.endpoint(), engine);
+            routes = new RoutePublisher(node.routes(), options, port.endpoint(), engine, clock);
             ZoneRule zones =
                     new ZoneRule(
                             options.zone(), node.clientZones(), node.routes(), engine::isMaster);
@@ -209,6 +209,7 @@ public final class Broker implements AutoCloseable {
                             executor,
                             home == null ? strategy -> ReplicaPorts.ALONE : home::ports);
             executor.execute(automaticTopics::look);
+            routes.start(executor);
             timers.schedule(PULL_TICK_NS, this::tickPulls);
             timers.schedule(SLOW_TICK_NS, this::tickSlowly);
         } catch (RuntimeException e) {
@@ -330,6 +331,7 @@ public final class Broker implements AutoCloseable {
         forwarder.close();
         timers.close();
         port.server().close();
+        routes.close();
         readers.close();
         executor.close();
         store.close();

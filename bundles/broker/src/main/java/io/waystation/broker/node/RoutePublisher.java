@@ -1,11 +1,14 @@
 package io.waystation.broker.node;
 
+import io.waystation.broker.floating.FloatingEndpoint;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupStatus;
 import io.waystation.broker.group.Names;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.spi.Term;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.route.BrokerRoute;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.route.TopicRoute;
@@ -21,6 +24,7 @@ public final class RoutePublisher {
     private final BrokerOptions options;
     private final String address;
     private final GroupEngine engine;
+    private final FloatingEndpoint floating;
     private Term term = Term.NONE;
     private boolean isMaster;
 
@@ -28,15 +32,36 @@ public final class RoutePublisher {
      * @param address {@code host:port} that clients are given
      */
     RoutePublisher(
-            RouteRegistry registry, BrokerOptions options, String address, GroupEngine engine) {
+            RouteRegistry registry,
+            BrokerOptions options,
+            String address,
+            GroupEngine engine,
+            NodeClock clock) {
         this.engine = engine;
         this.registry = registry;
         this.options = options;
         this.address = address;
+        this.floating = new FloatingEndpoint(engine, clock, options.bind(), address);
+    }
+
+    /** Republishes the master whenever its floating address changes. Thread-safe. */
+    void start(SerialExecutor executor) {
+        floating.watch(
+                executor,
+                () -> {
+                    if (isMaster && engine.isMaster()) {
+                        publish(BrokerOptions.Replicas.MASTER_ID, floating.refresh());
+                    }
+                });
+    }
+
+    /** Releases the floating address. Thread-safe; blocks. */
+    void close() {
+        floating.close();
     }
 
     void master(Term newTerm) {
-        publishMaster(newTerm, address);
+        publishMaster(newTerm, floating.refresh());
     }
 
     /** A mirror's master directs this site's clients to the primary site. */

@@ -3,8 +3,10 @@ package io.waystation.spi.settings.catalog;
 import static io.waystation.spi.settings.catalog.Sizes.GIB;
 import static io.waystation.spi.settings.catalog.Sizes.TIB;
 
+import io.waystation.spi.route.FloatingAddress;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType;
 import io.waystation.spi.settings.ValueType.Choice;
 import io.waystation.spi.settings.ValueType.Whole;
 
@@ -75,6 +77,11 @@ final class ReplicationSettings {
                             "refuse",
                             "Behaviour while fewer than minZones zones are in sync. refuse: writes"
                                     + " fail. degrade: writes continue in the surviving zones."),
+                    Setting.group(
+                            FloatingAddress.OPTION,
+                            new UnicastAddress(),
+                            "Unused address in the replicas' subnet that follows the master, so"
+                                    + " that clients need no new route after a failover."),
                     Setting.node(
                             "broker.quarantine.bytesMax",
                             new Whole(0, 16 * TIB),
@@ -84,4 +91,19 @@ final class ReplicationSettings {
                                 + " the replica does not follow the new master."));
 
     private ReplicationSettings() {}
+
+    private record UnicastAddress() implements ValueType {
+        @Override
+        public Object parse(String text) {
+            if (!FloatingAddress.isValid(text)) {
+                throw new IllegalArgumentException(text);
+            }
+            return text;
+        }
+
+        @Override
+        public String range() {
+            return "a unicast IPv4 address without a prefix length";
+        }
+    }
 }

@@ -1,0 +1,111 @@
+package io.waystation.broker.floating;
+
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.alarm.ReplicaAlarms;
+import io.waystation.spi.route.FloatingAddress;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** Acquires, renews and releases one group's floating address. Thread-safe; calls block. */
+final class AddressHolder {
+    static final String ALARM = "FLOATING_ADDRESS";
+
+    private static final Logger LOG = LoggerFactory.getLogger(AddressHolder.class);
+    private static final long RENEWAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final HostAddresses host;
+    private final ReplicaAlarms alarms;
+    private @Nullable FloatingAddress current;
+    private boolean isAdded;
+    private boolean isAnnounced;
+    private boolean isClosed;
+    private long renewedNs;
+    private volatile boolean hasFailed;
+
+    AddressHolder(HostAddresses host, ReplicaAlarms alarms) {
+        this.host = host;
+        this.alarms = alarms;
+    }
+
+    static ReplicaAlarm alarm(FloatingAddress address, String cause) {
+        return new ReplicaAlarm(
+                ALARM,
+                "",
+                0,
+                "Cannot use the floating address %s: %s. Clients are given the node's own address."
+                        .formatted(address.host(), cause));
+    }
+
+    /** Returns whether the last attempt to hold the address failed. Does not block. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /**
+     * Moves towards the desired state.
+     *
+     * @param wanted null to hold no address
+     * @param mayAnnounce false if a newer master may exist, whose traffic must not be attracted
+     */
+    synchronized void update(@Nullable FloatingAddress wanted, boolean mayAnnounce, long nowNs) {
+        boolean hasChanged = !Objects.equals(wanted, current);
+        if (hasChanged) {
+            release();
+        }
+        boolean isDue =
+                hasChanged || (mayAnnounce && !isAnnounced) || nowNs - renewedNs >= RENEWAL_NS;
+        if (wanted == null || isClosed || !isDue) {
+            return;
+        }
+        current = wanted;
+        renewedNs = nowNs;
+        isAnnounced = mayAnnounce;
+        try {
+            host.hold(wanted);
+            if (!isAdded) {
+                LOG.info("Acquired the floating address {}", wanted.host());
+            }
+            isAdded = true;
+            if (mayAnnounce) {
+                host.announce(wanted);
+            }
+            clearFailure();
+        } catch (IOException e) {
+            hasFailed = true;
+            alarms.raise(alarm(wanted, String.valueOf(e.getMessage())));
+        }
+    }
+
+    synchronized void close() {
+        isClosed = true;
+        release();
+    }
+
+    private void release() {
+        if (current != null && isAdded) {
+            try {
+                host.release(current);
+                LOG.info("Released the floating address {}", current.host());
+            } catch (IOException e) {
+                LOG.info(
+                        "The floating address {} is left to expire: {}",
+                        current.host(),
+                        e.getMessage());
+            }
+        }
+        current = null;
+        isAdded = false;
+        clearFailure();
+    }
+
+    private void clearFailure() {
+        hasFailed = false;
+        alarms.clear(ALARM, "");
+    }
+}
