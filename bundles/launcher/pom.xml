@@ -60,6 +60,12 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
+      <!-- Reads RocketMQ's plain_acl.yml. -->
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>2.5</version>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

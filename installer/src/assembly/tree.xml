@@ -60,6 +60,7 @@
         <include>org.osgi:org.osgi.util.promise</include>
         <include>org.osgi:org.osgi.util.function</include>
         <include>info.picocli:picocli</include>
+        <include>org.yaml:snakeyaml</include>
         <include>org.slf4j:slf4j-api</include>
         <include>ch.qos.logback:logback-classic</include>
         <include>ch.qos.logback:logback-core</include>

@@ -41,6 +41,7 @@ import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
+import io.waystation.launcher.migration.ImportCommand;
 import io.waystation.launcher.text.ControlCharacters;
 import io.waystation.launcher.text.Terminal;
 
@@ -86,6 +87,7 @@ import java.util.Objects;
             BackupCommand.class,
             QuarantineCommand.class,
             DrCommand.class,
+            ImportCommand.class,
             SetupCommand.class,
             JoinCommand.class,
             SetupCodeCommand.class,

@@ -2,7 +2,11 @@ package io.waystation.broker.group;
 
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.access.SystemGroups;
+import io.waystation.spi.log.MessageLimits;
 import io.waystation.spi.replication.GroupOptions;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -33,12 +37,33 @@ public record GroupSetup(
         Supplier<DiskUsage> disk) {
 
     /**
-     * How topics come to be.
+     * What clients may create and send.
      *
      * @param isMadeOnFirstSend whether a send makes a topic that is not there
      * @param queues the most that such a topic gets, 1 to {@link TopicSettings#QUEUES_MAX}
+     * @param createsGroups whether a consumer group is created by its first member
+     * @param bodyBytesMax of a message or a batch
      */
-    public record Topics(boolean isMadeOnFirstSend, int queues) {}
+    public record Topics(
+            boolean isMadeOnFirstSend, int queues, boolean createsGroups, int bodyBytesMax) {
+
+        /** Uses the defaults for consumer groups and message size. */
+        public Topics(boolean isMadeOnFirstSend, int queues) {
+            this(isMadeOnFirstSend, queues, true, MessageLimits.BODY_BYTES_DEFAULT);
+        }
+
+        /** Returns why a consumer group that does not exist cannot be used; null if it can. */
+        public @Nullable Refusal refusalOfUnknown(String group) {
+            return createsGroups || SystemGroups.contains(group)
+                    ? null
+                    : new Refusal(
+                            Refusal.Reason.GROUP_UNKNOWN,
+                            "consumer group "
+                                    + Names.printable(group)
+                                    + " does not exist and broker.autoCreateGroup is false; create"
+                                    + " it with 'waystation group create'");
+        }
+    }
 
     /**
      * What may go when.

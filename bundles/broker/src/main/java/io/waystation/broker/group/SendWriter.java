@@ -1,10 +1,12 @@
 package io.waystation.broker.group;
 
 import io.waystation.broker.group.Refusal.Reason;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.log.BatchBuilder;
-import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.MessageLimits;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +17,6 @@ import java.util.random.RandomGenerator;
 
 /** Decides on sends and writes their messages. For the executor. */
 final class SendWriter {
-    /** What a record may take at most; leaves room for what is merged into it at the end. */
-    private static final int RECORD_BYTES_MAX = BatchRecord.LENGTH_MAX / 2;
 
     private static final int HELD_MAX = 1 << 16;
     private static final long HELD_BYTES_MAX = 64 << 20;
@@ -27,6 +27,7 @@ final class SendWriter {
     private final MessageEncoder encoder;
     private final RandomGenerator random;
     private final NodeClock clock;
+    private final ClusterFeatures features;
     private final GroupSetup.Transactions transactions;
     private final ArrayDeque<SendCommand> held = new ArrayDeque<>();
     private final DiskGuard disk;
@@ -46,6 +47,7 @@ final class SendWriter {
         this.encoder = encoder;
         this.random = environment.random();
         this.clock = environment.clock();
+        this.features = environment.features();
         this.transactions = transactions;
         this.disk = disk;
     }
@@ -92,7 +94,8 @@ final class SendWriter {
 
     private void write(SendCommand command) {
         // First, since making room may seal a batch and, if that fails, take back what it decided.
-        BatchBuilder batch = pipeline.open((int) Math.min(command.bytes(), RECORD_BYTES_MAX));
+        BatchBuilder batch =
+                pipeline.open((int) Math.min(command.bytes(), MessageLimits.STORED_BYTES_MAX));
         if (command.effect().isVoid()) {
             command.refused(
                     new Refusal(
@@ -190,9 +193,17 @@ final class SendWriter {
             return unknown(command);
         }
         int length = length(command.messages(), topic);
-        if (length > RECORD_BYTES_MAX) {
+        if (length > MessageLimits.STORED_BYTES_MAX) {
             return new Refusal(
                     Reason.TOO_LARGE, length + " bytes exceed the size limit of a request");
+        }
+        if (length > MessageLimits.BODY_BYTES_DEFAULT
+                && !features.isEnabled(FeatureLevel.V2)
+                && command.messages().stream().mapToLong(draft -> draft.body().remaining()).sum()
+                        > MessageLimits.BODY_BYTES_DEFAULT) {
+            return new Refusal(
+                    Reason.TOO_LARGE,
+                    features.refusal(FeatureLevel.V2, "A message of more than 4 MiB"));
         }
         TopicSettings settings = topic.settings();
         if (!settings.isWritable()) {

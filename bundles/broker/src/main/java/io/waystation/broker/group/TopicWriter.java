@@ -156,6 +156,11 @@ final class TopicWriter {
     /** Makes a consumer group with default settings unless it is there. */
     void ensureGroup(String name, Completion completion) {
         ConsumerGroupSettings known = overlay.group(name);
+        Refusal refusal = known == null ? rules.refusalOfUnknown(name) : null;
+        if (refusal != null) {
+            completion.refused(refusal);
+            return;
+        }
         put(known == null ? ConsumerGroupSettings.defaults(name) : known, completion);
     }
 

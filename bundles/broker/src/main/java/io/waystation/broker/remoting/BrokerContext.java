@@ -5,6 +5,7 @@ import io.waystation.broker.group.ConsumerGroupSettings;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupView;
 import io.waystation.broker.group.Names;
+import io.waystation.broker.group.Refusal;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.stats.Traffic;
@@ -72,10 +73,14 @@ public record BrokerContext(
     /**
      * The topic, which a consumer group may read.
      *
-     * @throws WireException (16, 17) when it may not, or there is none of that name
+     * @throws WireException (16, 17, 26) when it may not, or there is none of that name
      */
     public TopicSettings readable(String groupName, String topicName) {
         ConsumerGroupSettings group = view().group(groupName);
+        Refusal unknown = group == null ? options.topics().refusalOfUnknown(groupName) : null;
+        if (unknown != null) {
+            throw new WireException(Refusals.code(unknown.reason()), unknown.text());
+        }
         if (group != null && !group.isEnabled()) {
             throw new WireException(
                     ResponseCode.NO_PERMISSION,

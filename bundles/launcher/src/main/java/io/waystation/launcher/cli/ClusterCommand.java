@@ -118,7 +118,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
         return GlobalOptions.of(spec).isPiped();
     }
 
-    private Home home() {
+    protected final Home home() {
         return GlobalOptions.of(spec).home();
     }
 

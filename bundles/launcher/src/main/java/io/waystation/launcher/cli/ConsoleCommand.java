@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Logging;
-import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.text.Terminal;
 
 import org.jspecify.annotations.Nullable;
 
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -29,22 +29,7 @@ import java.util.concurrent.Callable;
  */
 public abstract class ConsoleCommand implements Callable<Integer> {
 
-    private static final String PASSWORD = "WAYSTATION_PASSWORD";
-    private static final String TOKEN = "WAYSTATION_TOKEN";
-
-    @Option(
-            names = "--console",
-            paramLabel = "URL",
-            description =
-                    "URL of a node's console; requires --user or an API token in $WAYSTATION_TOKEN."
-                            + " Default: the node in --home, with the operator role.")
-    private @Nullable String console;
-
-    @Option(
-            names = "--user",
-            paramLabel = "NAME",
-            description = "Console user; the password is read from $WAYSTATION_PASSWORD.")
-    private @Nullable String user;
+    @Mixin private ConsoleOptions console = new ConsoleOptions();
 
     @Option(
             names = "--timeout",
@@ -75,27 +60,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         if (timeoutSeconds < 1) {
             throw new ParameterException(spec().commandLine(), "--timeout must be positive");
         }
-        Duration limit = limit();
-        if (console == null && user == null) {
-            return LocalApi.connect(GlobalOptions.of(spec).home(), limit);
-        }
-        String token = System.getenv(TOKEN);
-        if (console != null && user == null && token != null) {
-            return ApiClient.withToken(console, token, limit);
-        }
-        if (console == null || user == null) {
-            throw new ParameterException(
-                    spec().commandLine(), "--console and --user must be specified together");
-        }
-        return ApiClient.of(console, user, password(), limit);
-    }
-
-    private String password() {
-        String given = System.getenv(PASSWORD);
-        if (given == null) {
-            throw new StartException("Missing password: set $" + PASSWORD);
-        }
-        return given;
+        return console.connect(limit());
     }
 
     /**

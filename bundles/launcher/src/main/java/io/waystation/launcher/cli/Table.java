@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Rows with named columns, as aligned text for people or as JSON for scripts. */
 public final class Table {
@@ -37,17 +38,18 @@ public final class Table {
     /** A line with the columns' names, then one per row. */
     public String text() {
         StringBuilder text = new StringBuilder();
-        line(text, columns.stream().map(String::toUpperCase).toList());
+        int[] widths = IntStream.range(0, columns.size()).map(this::width).toArray();
+        line(text, widths, columns.stream().map(String::toUpperCase).toList());
         for (Map<String, Object> row : rows) {
-            line(text, row.values().stream().map(Terminal::oneLine).toList());
+            line(text, widths, row.values().stream().map(Terminal::oneLine).toList());
         }
         return text.toString();
     }
 
-    private void line(StringBuilder text, List<String> cells) {
+    private static void line(StringBuilder text, int[] widths, List<String> cells) {
         StringBuilder line = new StringBuilder();
         for (int i = 0; i < cells.size(); i++) {
-            line.append(cells.get(i)).append(" ".repeat(width(i) - cells.get(i).length()));
+            line.append(cells.get(i)).append(" ".repeat(widths[i] - cells.get(i).length()));
             line.append(GAP);
         }
         text.append(line.toString().stripTrailing()).append(System.lineSeparator());

@@ -99,6 +99,13 @@ public record Settings(
     }
 
     private static String unknown(String key) {
+        Optional<String> advice = RocketMqKeys.advice(key);
+        if (advice.isPresent()) {
+            return key
+                    + " is a RocketMQ setting; "
+                    + advice.get()
+                    + " (see 'waystation help import rocketmq')";
+        }
         Optional<String> nearest = nearest(key);
         // Possibly a secret that was wrapped onto a line of its own.
         if (nearest.isEmpty() && !key.contains(".")) {

@@ -84,6 +84,12 @@ public final class SettingsFile {
                 .toList();
     }
 
+    /** Decodes UTF-8, or UTF-16 with a byte order mark. Invalid bytes become U+FFFD. */
+    public static String text(byte[] bytes) {
+        byte[] utf8 = String.join("\n", rawLines(bytes)).getBytes(StandardCharsets.ISO_8859_1);
+        return new String(utf8, StandardCharsets.UTF_8).replace("\uFEFF", "");
+    }
+
     /** Returns text in the form of {@link #rawLines}. */
     static String encode(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);

@@ -1,5 +1,6 @@
 package io.waystation.launcher.config;
 
+import io.waystation.spi.log.MessageLimits;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.ValueType;
@@ -25,6 +26,7 @@ final class SettingsRules {
     static void check(Settings settings, List<String> problems) {
         checkAddresses(settings, problems);
         checkPorts(settings, problems);
+        checkMessageSize(settings, problems);
         checkConsole(settings, problems);
         checkTls(settings, problems);
         DrRules.check(settings, problems);
@@ -38,7 +40,7 @@ final class SettingsRules {
                     settings.source("advertised.address")
                             + ": advertised.address="
                             + advertised
-                            + " is no address that clients can connect to; write the name or IP"
+                            + " is not an address that clients can connect to; write the name or IP"
                             + " address by which they reach this machine"
                             + example());
         } else if (isWildcard(bind) && advertised.isEmpty()) {
@@ -51,6 +53,18 @@ final class SettingsRules {
                             + "; write advertised.address=<name or IP address by which clients"
                             + " reach this machine>"
                             + example());
+        }
+    }
+
+    /** A large record gets a journal file of its own, while the previous one is still in use. */
+    private static void checkMessageSize(Settings settings, List<String> problems) {
+        String key = "broker.message.bytesMax";
+        long required = 2L * (MessageLimits.STORED_BYTES_MAX + (1 << 20));
+        if ((Long) settings.value(key) > MessageLimits.BODY_BYTES_DEFAULT
+                && (Long) settings.value("store.journal.bytesMax") < required) {
+            problems.add(
+                    "%s: %s above 4 MiB requires a store.journal.bytesMax of at least %s"
+                            .formatted(settings.source(key), key, required));
         }
     }
 
@@ -99,7 +113,7 @@ final class SettingsRules {
                                     + key
                                     + " are both "
                                     + port
-                                    + "; give each a port of its own");
+                                    + "; the ports must differ");
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.waystation.management.acl;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.access.ClientKeys;
 import io.waystation.spi.access.Permission;
 import io.waystation.spi.access.Permissions;
 
@@ -31,7 +32,6 @@ public record ClientUser(
     public static final List<String> PERMISSIONS =
             Stream.of(Permission.values()).map(Permission::toString).toList();
 
-    private static final Pattern ACCESS_KEY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}");
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}%|_./:@$-]{0,255}\\*?");
 
     public ClientUser {
@@ -43,13 +43,16 @@ public record ClientUser(
      * @throws ManagementException INVALID when there can be nobody like this
      */
     void check() {
-        if (!ACCESS_KEY.matcher(accessKey).matches()) {
-            throw new ManagementException(
-                    Reason.INVALID,
-                    "An access key has 1 to 63 letters, digits, '.', '_', '@' and '-', and begins"
-                            + " with a letter or digit");
-        }
+        checkKey(() -> ClientKeys.checkAccessKey(accessKey));
         Stream.of(topics, groups).forEach(ClientUser::check);
+    }
+
+    static void checkKey(Runnable check) {
+        try {
+            check.run();
+        } catch (IllegalArgumentException e) {
+            throw new ManagementException(Reason.INVALID, String.valueOf(e.getMessage()), e);
+        }
     }
 
     private static void check(Map<String, String> permissions) {

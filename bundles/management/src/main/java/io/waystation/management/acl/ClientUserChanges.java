@@ -4,18 +4,16 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.acl.StoredClientUsers.Secret;
 import io.waystation.management.state.SecretFile;
+import io.waystation.spi.access.ClientKeys;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * What is to be written into what the consoles share, by what stands there, so that client users
  * change. Stateless.
  */
 final class ClientUserChanges {
-
-    private static final Pattern SECRET_KEY = Pattern.compile("[!-~]{8,100}");
 
     private ClientUserChanges() {}
 
@@ -25,11 +23,7 @@ final class ClientUserChanges {
      */
     static Map<String, String> add(Map<String, String> seen, ClientUser wanted, String secretKey) {
         wanted.check();
-        if (!SECRET_KEY.matcher(secretKey).matches()) {
-            throw new ManagementException(
-                    Reason.INVALID,
-                    "A secret key has 8 to 100 letters, digits and signs, and no blanks");
-        }
+        ClientUser.checkKey(() -> ClientKeys.checkSecretKey(secretKey));
         if (StoredClientUsers.find(seen, wanted.accessKey()).isPresent()) {
             throw new ManagementException(
                     Reason.CONFLICT, "There is a client user " + wanted.accessKey() + " already");

@@ -119,8 +119,9 @@ public final class MessageProcessor {
                                 new StoredMessage().wrap(message, message.position());
                         boolean isWanted =
                                 carries(stored, header)
-                                        && body.readableBytes() + stored.totalSize()
-                                                <= BODY_BYTES_MAX;
+                                        && (!body.isReadable()
+                                                || body.readableBytes() + stored.totalSize()
+                                                        <= BODY_BYTES_MAX);
                         if (isWanted) {
                             body.writeBytes(
                                     ClientCompatibility.decodable(message.duplicate(), request));

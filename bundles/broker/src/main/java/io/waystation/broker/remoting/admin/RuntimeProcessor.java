@@ -8,7 +8,6 @@ import io.waystation.broker.group.StateDigest;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.Refusals;
-import io.waystation.broker.remoting.produce.SendProcessor;
 import io.waystation.broker.stats.Series;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.spi.NodeId;
@@ -191,11 +190,11 @@ public final class RuntimeProcessor {
         line(text, "brokerIP1", context.storeHost().toSocketAddress().getHostString());
         line(text, "listenPort", context.storeHost().port());
         line(text, "autoCreateTopicEnable", setup.topics().isMadeOnFirstSend());
-        line(text, "autoCreateSubscriptionGroup", true);
+        line(text, "autoCreateSubscriptionGroup", setup.topics().createsGroups());
         line(text, "defaultTopicQueueNums", setup.topics().queues());
         line(text, "fileReservedTime", context.engine().retention().ageMsMax() / MS_PER_HOUR);
         line(text, "diskMaxUsedSpaceRatio", setup.retention().diskPercent());
-        line(text, "maxMessageSize", SendProcessor.BODY_BYTES_MAX);
+        line(text, "maxMessageSize", setup.topics().bodyBytesMax());
         line(text, "traceTopicEnable", true);
         line(text, "enablePropertyFilter", true);
         channel.respond(

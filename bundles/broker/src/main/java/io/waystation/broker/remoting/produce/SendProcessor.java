@@ -39,7 +39,6 @@ import java.util.zip.CRC32;
  * On I/O threads.
  */
 public final class SendProcessor {
-    public static final int BODY_BYTES_MAX = 4 << 20;
 
     private static final int CRC_MASK = 0x7FFF_FFFF;
     private static final int BATCH_MESSAGES_MAX = 16_384;
@@ -97,13 +96,14 @@ public final class SendProcessor {
             RemotingChannel channel, RemotingCommand request, SendRequestHeader header) {
         String topic = header.topic();
         checkTopic(topic);
-        if (request.bodyLength() > BODY_BYTES_MAX) {
+        int bodyBytesMax = context.options().topics().bodyBytesMax();
+        if (request.bodyLength() > bodyBytesMax) {
             throw illegal(
                     "the body has "
                             + request.bodyLength()
                             + " bytes, more than the "
-                            + BODY_BYTES_MAX
-                            + " allowed");
+                            + bodyBytesMax
+                            + " allowed by broker.message.bytesMax");
         }
         ClientSession session = ClientSession.of(channel);
         sessions.sends(channel, session, header.producerGroup());

@@ -7,6 +7,7 @@ import io.waystation.client.SendReceipt;
 import io.waystation.client.Waystation;
 import io.waystation.launcher.cli.ClusterCommand;
 import io.waystation.launcher.cli.Table;
+import io.waystation.spi.log.MessageLimits;
 
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,7 @@ public final class SendCommand extends ClusterCommand {
         // One try has half the time: what is sent again may be stored twice.
         ProducerOptions options =
                 ProducerOptions.group(group)
+                        .messageBytesMax(MessageLimits.BODY_BYTES_MAX)
                         .timeoutMs(timeoutMs())
                         .attemptTimeoutMs(timeoutMs() / 2);
         Table table = new Table("queue", "offset", "id", "brokerId", "recallHandle");

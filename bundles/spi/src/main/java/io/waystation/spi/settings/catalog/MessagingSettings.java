@@ -1,5 +1,6 @@
 package io.waystation.spi.settings.catalog;
 
+import io.waystation.spi.log.MessageLimits;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.ValueType.Flag;
 import io.waystation.spi.settings.ValueType.Times;
@@ -22,6 +23,21 @@ final class MessagingSettings {
                             new Whole(1, 1024),
                             4,
                             "Maximum number of queues of an automatically created topic."),
+                    Setting.node(
+                            "broker.autoCreateGroup",
+                            new Flag(),
+                            true,
+                            "Whether the first consumer of an unknown consumer group creates it. If"
+                                + " false, the group receives no messages until it is created. Use"
+                                + " the same value on every node."),
+                    Setting.node(
+                            "broker.message.bytesMax",
+                            new Whole(1024, MessageLimits.BODY_BYTES_MAX),
+                            MessageLimits.BODY_BYTES_DEFAULT,
+                            "Maximum size of a message body, or of a batch, after the client's"
+                                + " compression. Use the same value on every node, and raise the"
+                                + " producers' own limit too. More than 4 MiB requires feature"
+                                + " level 2."),
                     Setting.node(
                             "broker.delay.levels",
                             new Times(),

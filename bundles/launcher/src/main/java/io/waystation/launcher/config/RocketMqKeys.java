@@ -1,0 +1,82 @@
+package io.waystation.launcher.config;
+
+import static java.util.Map.entry;
+
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
+
+import java.util.Map;
+import java.util.Optional;
+
+/** The counterparts of the keys of RocketMQ's {@code broker.conf}. Stateless. */
+public final class RocketMqKeys {
+
+    /** Keys whose values mean the same here. */
+    private static final Map<String, String> EQUIVALENTS =
+            Map.of(
+                    "autoCreateTopicEnable", "broker.autoCreateTopic",
+                    "autoCreateSubscriptionGroup", "broker.autoCreateGroup",
+                    "defaultTopicQueueNums", "broker.defaultQueues",
+                    "maxMessageSize", "broker.message.bytesMax",
+                    "fileReservedTime", "broker.retention.hours",
+                    "messageDelayLevel", "broker.delay.levels",
+                    "transactionTimeOut", "broker.transaction.timeoutMs",
+                    "transactionCheckInterval", "broker.transaction.checkIntervalMs",
+                    "transactionCheckMax", "broker.transaction.checksMax");
+
+    /** Copying these could detach a node from its data or its cluster, or weaken its durability. */
+    private static final Map<String, String> ADVICE =
+            Map.ofEntries(
+                    entry("brokerClusterName", "set cluster.name on every node"),
+                    entry(
+                            "brokerName",
+                            "set broker.group before the node's first start, or create a broker"
+                                    + " group of that name"),
+                    entry("brokerId", "not needed: masters are elected"),
+                    entry(
+                            "brokerRole",
+                            "set broker.strategy: sync for SYNC_MASTER, async for ASYNC_MASTER"),
+                    entry("enableDLegerCommitLog", "set broker.strategy to raft"),
+                    entry("enableControllerMode", "not needed: every cluster has a controller"),
+                    entry("minInSyncReplicas", "set broker.minInSync"),
+                    entry("flushDiskType", "set store.flush: sync (the default) or async"),
+                    entry("brokerIP1", "set advertised.address"),
+                    entry("bindAddress", "set bind.address"),
+                    entry("listenPort", "set broker.port"),
+                    entry("haListenPort", "set transport.port"),
+                    entry("namesrvAddr", "set nameserver.list to Waystation's name servers"),
+                    entry("storePathRootDir", "choose the directory with --home"),
+                    entry("storePathCommitLog", "choose the directory with --home"),
+                    entry("deleteWhen", "not needed: retention runs continuously"),
+                    entry(
+                            "diskMaxUsedSpaceRatio",
+                            "see broker.retention.diskPercent, which also deletes unconsumed"
+                                    + " messages"),
+                    entry("timerMaxDelaySec", "set broker.timer.daysMax"),
+                    entry(
+                            "aclEnable",
+                            "enable access control with 'waystation client-user access-control"
+                                    + " on'"),
+                    entry(
+                            "authenticationEnabled",
+                            "create client users, then run 'waystation client-user access-control"
+                                    + " on'"),
+                    entry("traceTopicEnable", "not needed: message tracing is always available"),
+                    entry(
+                            "enablePropertyFilter",
+                            "not needed: SQL92 filters are always available"));
+
+    private RocketMqKeys() {}
+
+    /** Returns the setting to which a key's value can be copied. */
+    public static Optional<Setting> equivalent(String key) {
+        return Optional.ofNullable(EQUIVALENTS.get(key)).map(SettingsCatalog::get);
+    }
+
+    /** Returns what to do instead of setting a key; empty if it has no counterpart. */
+    public static Optional<String> advice(String key) {
+        return equivalent(key)
+                .map(setting -> "set " + setting.key())
+                .or(() -> Optional.ofNullable(ADVICE.get(key)));
+    }
+}

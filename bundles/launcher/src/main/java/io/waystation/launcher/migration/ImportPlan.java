@@ -1,0 +1,53 @@
+package io.waystation.launcher.migration;
+
+import io.waystation.launcher.migration.ImportReport.Kind;
+import io.waystation.launcher.migration.ImportReport.Result;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The items found in RocketMQ's files. Not thread-safe. */
+final class ImportPlan {
+
+    private record Key(Kind kind, String name) {}
+
+    private final Map<Key, ImportItem> items = new LinkedHashMap<>();
+    private final Set<String> serverNames = new HashSet<>();
+    private final ImportReport report = new ImportReport();
+
+    /** Adds an item; of two definitions that differ, the first applies. */
+    void add(ImportItem item) {
+        ImportItem first = items.putIfAbsent(new Key(item.kind(), item.name()), item);
+        if (first != null && !first.matches(item)) {
+            report.add(
+                    item.kind(),
+                    item.name(),
+                    Result.MANUAL,
+                    "ignored a second, different definition: " + item.detail());
+        }
+    }
+
+    /** Records the name of a cluster or broker, for which RocketMQ creates a topic of its own. */
+    void addServerName(String name) {
+        serverNames.add(name);
+    }
+
+    boolean isServerName(String name) {
+        return serverNames.contains(name);
+    }
+
+    List<ImportItem> items() {
+        return List.copyOf(items.values());
+    }
+
+    <T extends ImportItem> List<T> items(Class<T> type) {
+        return items.values().stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    ImportReport report() {
+        return report;
+    }
+}

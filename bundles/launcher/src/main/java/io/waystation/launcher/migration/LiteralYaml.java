@@ -1,0 +1,69 @@
+package io.waystation.launcher.migration;
+
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+import java.util.regex.Pattern;
+
+/**
+ * Parses YAML into maps, lists and strings, so that a secret such as {@code 00123456} stays as
+ * written. Stateless.
+ */
+final class LiteralYaml {
+
+    /** YAML forbids these even in comments, where text in a legacy encoding can decode to them. */
+    private static final Pattern C1_CONTROLS = Pattern.compile("[\\x80-\\x9f]");
+
+    private LiteralYaml() {}
+
+    /**
+     * @throws IllegalArgumentException with the position of the error
+     */
+    static @Nullable Object parse(String text) {
+        LoaderOptions options = new LoaderOptions();
+        options.setAllowDuplicateKeys(false);
+        options.setCodePointLimit(text.length() + 1);
+        DumperOptions output = new DumperOptions();
+        Yaml yaml =
+                new Yaml(
+                        new SafeConstructor(options),
+                        new Representer(output),
+                        output,
+                        options,
+                        new StringScalars());
+        try {
+            return yaml.load(C1_CONTROLS.matcher(text).replaceAll("\uFFFD"));
+        } catch (YAMLException | IllegalArgumentException | ClassCastException e) {
+            // The parser's message quotes the line, which may contain a secret.
+            throw new IllegalArgumentException(
+                    "invalid YAML"
+                            + position(e)
+                            + "; check for tabs, wrong indentation, repeated keys and missing"
+                            + " quotes",
+                    e);
+        }
+    }
+
+    private static String position(RuntimeException error) {
+        return error instanceof MarkedYAMLException marked && marked.getProblemMark() != null
+                ? " at line " + (marked.getProblemMark().getLine() + 1)
+                : "";
+    }
+
+    private static final class StringScalars extends Resolver {
+        @Override
+        protected void addImplicitResolvers() {
+            addImplicitResolver(Tag.MERGE, MERGE, "<");
+            addImplicitResolver(Tag.NULL, NULL, "~nN\0");
+            addImplicitResolver(Tag.NULL, EMPTY, null);
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.waystation.launcher.migration;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+
+import io.waystation.launcher.migration.ImportReport.Kind;
+import io.waystation.launcher.migration.ImportReport.Result;
+import io.waystation.spi.access.SystemGroups;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.QueueData;
+import io.waystation.wire.body.SubscriptionGroupConfig;
+import io.waystation.wire.body.TopicConfig;
+import io.waystation.wire.message.Names;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** Reads {@code topics.json} and {@code subscriptionGroup.json}. */
+record MetadataReader(ImportPlan plan) {
+
+    private static final String TOPICS = "topicConfigTable";
+    private static final String GROUPS = "subscriptionGroupTable";
+    private static final int QUEUES_MAX = 1024;
+    private static final int CONSUME_TIMEOUT_MINUTES = 15;
+    private static final int READ_WRITE = QueueData.PERM_READ | QueueData.PERM_WRITE;
+    private static final Pattern INTERNAL_TOPIC =
+            Pattern.compile("RMQ_SYS_.*|SELF_TEST_TOPIC|BenchmarkTest");
+
+    /** These attribute values describe every topic here. */
+    private static final Map<String, String> IMPLIED_ATTRIBUTES =
+            Map.of("cleanup.policy", "DELETE", "queue.type", "SimpleCQ");
+
+    /** As lenient as fastjson, with which RocketMQ reads and writes these files. */
+    private static final JsonMapper JSON =
+            JsonMapper.builder()
+                    .enable(
+                            JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES,
+                            JsonReadFeature.ALLOW_SINGLE_QUOTES,
+                            JsonReadFeature.ALLOW_JAVA_COMMENTS,
+                            JsonReadFeature.ALLOW_TRAILING_COMMA)
+                    .enable(
+                            DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
+                            DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+                    .build();
+
+    void read(String text) {
+        JsonNode file = parse(text);
+        if (!file.path(TOPICS).isObject() && !file.path(GROUPS).isObject()) {
+            throw new IllegalArgumentException("contains neither " + TOPICS + " nor " + GROUPS);
+        }
+        readEach(
+                file.path(TOPICS),
+                Kind.TOPIC,
+                topic -> readTopic(TopicConfig.decode(bytes(topic)), file.path(TOPICS)));
+        readEach(file.path(GROUPS), Kind.GROUP, this::readGroup);
+        file.path("forbiddenTable")
+                .forEachEntry(
+                        (group, topics) -> {
+                            if (!topics.isEmpty()) {
+                                unsupported(
+                                        Kind.GROUP,
+                                        group,
+                                        "forbiddenTable "
+                                                + topics
+                                                + "; use the permissions of client users");
+                            }
+                        });
+    }
+
+    private static JsonNode parse(String text) {
+        try {
+            return JSON.readTree(text);
+        } catch (JsonProcessingException e) {
+            String line = e.getLocation() == null ? "" : " at line " + e.getLocation().getLineNr();
+            throw new IllegalArgumentException(
+                    "invalid JSON"
+                            + line
+                            + ": "
+                            + e.getOriginalMessage().split(" \\(| for `", 2)[0],
+                    e);
+        }
+    }
+
+    private void readEach(JsonNode table, Kind kind, Consumer<JsonNode> reader) {
+        table.forEachEntry(
+                (name, entry) -> {
+                    try {
+                        reader.accept(entry);
+                    } catch (WireException | IllegalArgumentException e) {
+                        plan.report()
+                                .add(kind, name, Result.FAILED, String.valueOf(e.getMessage()));
+                    }
+                });
+    }
+
+    private void readTopic(TopicConfig source, JsonNode table) {
+        String name = source.topicName();
+        if (isInternal(source, table)) {
+            plan.report().add(Kind.TOPIC, name, Result.SKIPPED, "internal topic");
+            return;
+        }
+        checkName(Names.topicProblem(name));
+        checkQueues("readQueueNums", source.readQueueNums());
+        checkQueues("writeQueueNums", source.writeQueueNums());
+        TopicConfig topic =
+                new TopicConfig(
+                        name,
+                        source.readQueueNums(),
+                        source.writeQueueNums(),
+                        source.perm() & READ_WRITE,
+                        source.order());
+        if (topic.perm() != source.perm()) {
+            unsupported(
+                    Kind.TOPIC,
+                    name,
+                    "perm " + source.perm() + ": only the read and write bits are imported");
+        }
+        for (Map.Entry<String, String> attribute : source.attributes().entrySet()) {
+            if (attribute.getKey().equals(ImportItem.Topic.MESSAGE_TYPE)) {
+                topic = topic.with(attribute.getKey(), attribute.getValue());
+            } else if (!IMPLIED_ATTRIBUTES.entrySet().contains(attribute)) {
+                unsupported(Kind.TOPIC, name, "attribute " + attribute);
+            }
+        }
+        plan.add(new ImportItem.Topic(topic));
+    }
+
+    private boolean isInternal(TopicConfig topic, JsonNode table) {
+        String name = topic.topicName();
+        String replyOwner = name.replaceFirst("_" + Names.REPLY_SUFFIX + "$", "");
+        boolean isNamedAfterServer =
+                plan.isServerName(name)
+                        || table.has(Names.replyTopic(name))
+                        || table.has(Names.SYSTEM_PREFIX + "SYNC_BROKER_MEMBER_" + name);
+        return Names.isSystemTopic(name)
+                || Names.isRetryTopic(name)
+                || Names.isDlqTopic(name)
+                || INTERNAL_TOPIC.matcher(name).matches()
+                || (isNamedAfterServer && isTemplate(topic.perm()))
+                || (!replyOwner.equals(name)
+                        && isTemplate(table.path(replyOwner).path("perm").asInt()));
+    }
+
+    /** RocketMQ sets this bit on the topics that it names after its cluster and its broker. */
+    private static boolean isTemplate(int perm) {
+        return (perm & QueueData.PERM_INHERIT) != 0;
+    }
+
+    private void readGroup(JsonNode source) {
+        SubscriptionGroupConfig group = SubscriptionGroupConfig.decode(bytes(source));
+        String name = group.groupName();
+        if (SystemGroups.contains(name)) {
+            plan.report().add(Kind.GROUP, name, Result.SKIPPED, "internal group");
+            return;
+        }
+        checkName(Names.groupProblem(name));
+        checkQueues("retryQueueNums", Math.max(1, group.retryQueueNums()));
+        if (group.retryQueueNums() < 1) {
+            unsupported(Kind.GROUP, name, "retryQueueNums 0: the group gets one retry queue");
+        }
+        JsonNode policy = source.path("groupRetryPolicy");
+        if (policy.hasNonNull("customizedRetryPolicy")
+                || policy.path("type").asText().equals("EXPONENTIAL")) {
+            unsupported(Kind.GROUP, name, "groupRetryPolicy: the default retry delays apply");
+        }
+        if (source.path("consumeTimeoutMinute").asInt(CONSUME_TIMEOUT_MINUTES)
+                != CONSUME_TIMEOUT_MINUTES) {
+            unsupported(Kind.GROUP, name, "consumeTimeoutMinute");
+        }
+        source.path("attributes")
+                .forEachEntry((key, _) -> unsupported(Kind.GROUP, name, "attribute " + key));
+        plan.add(new ImportItem.Group(group));
+    }
+
+    private void unsupported(Kind kind, String name, String detail) {
+        plan.report().add(kind, name, Result.UNSUPPORTED, detail);
+    }
+
+    private static void checkName(@Nullable String problem) {
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+
+    private static void checkQueues(String field, int queues) {
+        if (queues < 1 || queues > QUEUES_MAX) {
+            throw new IllegalArgumentException(
+                    field + " must be 1 to " + QUEUES_MAX + ", not " + queues);
+        }
+    }
+
+    private static byte[] bytes(JsonNode node) {
+        return node.toString().getBytes(StandardCharsets.UTF_8);
+    }
+}

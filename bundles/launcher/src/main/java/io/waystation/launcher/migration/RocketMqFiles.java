@@ -1,0 +1,106 @@
+package io.waystation.launcher.migration;
+
+import io.waystation.launcher.config.SettingsFile;
+import io.waystation.launcher.home.ConfigurationException;
+import io.waystation.launcher.host.FileErrors;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/** Finds and decodes RocketMQ's files, and passes each to its reader. Stateless. */
+final class RocketMqFiles {
+
+    private static final int BYTES_MAX = 32 << 20;
+    private static final List<String> DIRECTORIES =
+            List.of("", "conf", "conf/acl", "acl", "config", "store/config");
+    private static final List<String> NAMES =
+            List.of("broker.conf", "plain_acl.yml", "topics.json", "subscriptionGroup.json");
+
+    private RocketMqFiles() {}
+
+    /**
+     * Reads files, and the files with RocketMQ's standard names in directories.
+     *
+     * @throws ConfigurationException naming every file that cannot be read
+     */
+    static ImportPlan read(List<Path> paths) {
+        ImportPlan plan = new ImportPlan();
+        List<String> problems = new ArrayList<>();
+        // Topics come last: broker.conf identifies some of them as internal.
+        List<Path> files =
+                paths.stream()
+                        .flatMap(path -> find(path).stream())
+                        .sorted(Comparator.comparing(file -> extension(file).equals("json")))
+                        .toList();
+        for (Path file : files) {
+            try {
+                read(file, plan);
+            } catch (IOException e) {
+                problems.add(FileErrors.describe(e));
+            } catch (IllegalArgumentException e) {
+                problems.add(file + ": " + e.getMessage());
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new ConfigurationException(problems);
+        }
+        return plan;
+    }
+
+    private static void read(Path file, ImportPlan plan) throws IOException {
+        String text = text(file);
+        switch (extension(file)) {
+            case "conf", "properties" -> new BrokerConfReader(plan).read(text);
+            case "yml", "yaml" -> new AclReader(plan).read(text);
+            case "json" -> new MetadataReader(plan).read(text);
+            default ->
+                    throw new IllegalArgumentException(
+                            "expected a .conf, .properties, .yml or .json file");
+        }
+    }
+
+    private static List<Path> find(Path path) {
+        if (!Files.isDirectory(path)) {
+            return List.of(path);
+        }
+        // A file whose existence cannot be determined is kept, so that reading it reports why.
+        List<Path> found =
+                DIRECTORIES.stream()
+                        .map(path::resolve)
+                        .filter(directory -> !Files.isRegularFile(directory))
+                        .flatMap(directory -> NAMES.stream().map(directory::resolve))
+                        .filter(file -> !Files.notExists(file))
+                        .toList();
+        if (found.isEmpty()) {
+            throw new ConfigurationException(
+                    List.of(path + " contains none of " + String.join(", ", NAMES)));
+        }
+        return found;
+    }
+
+    private static String extension(Path file) {
+        String name = file.toString();
+        return name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+    }
+
+    /** Names and values are ASCII, so comments in another encoding do no harm. */
+    private static String text(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+            if (bytes.length > BYTES_MAX) {
+                throw new IllegalArgumentException("larger than " + BYTES_MAX + " bytes");
+            }
+            String text = SettingsFile.text(bytes);
+            if (text.indexOf(0) >= 0) {
+                throw new IllegalArgumentException("not UTF-8 text; save the file as UTF-8");
+            }
+            return text;
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.waystation.spi.access;
+
+import java.util.regex.Pattern;
+
+/** The valid forms of a client user's keys. Stateless. */
+public final class ClientKeys {
+
+    private static final Pattern ACCESS_KEY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}");
+    private static final Pattern SECRET_KEY = Pattern.compile("[!-~]{8,100}");
+
+    private ClientKeys() {}
+
+    /**
+     * @throws IllegalArgumentException describing the valid form
+     */
+    public static void checkAccessKey(String key) {
+        if (!ACCESS_KEY.matcher(key).matches()) {
+            throw new IllegalArgumentException(
+                    "An access key has 1 to 63 letters, digits, '.', '_', '@' and '-', and begins"
+                            + " with a letter or digit");
+        }
+    }
+
+    /**
+     * @throws IllegalArgumentException describing the valid form, without the key
+     */
+    public static void checkSecretKey(String key) {
+        if (!SECRET_KEY.matcher(key).matches()) {
+            throw new IllegalArgumentException(
+                    "A secret key has 8 to 100 printable ASCII characters and no spaces");
+        }
+    }
+}
