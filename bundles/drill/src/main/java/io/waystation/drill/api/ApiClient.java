@@ -4,8 +4,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.spi.tls.TlsContexts;
+import io.waystation.spi.tls.TlsFiles;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -14,24 +18,20 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.SSLException;
 
 /** A session with a node's HTTP API. Every failure is an {@link ApiException}. Not thread-safe. */
 public final class ApiClient implements AutoCloseable {
 
     /** In the data directory, readable only by the node's user. */
     private static final String LOCAL_KEY = "local-key";
-
-    /** In the data directory of a node that uses a self-signed certificate. */
-    private static final String OWN_CERTIFICATE = "console-tls/certificate.pem";
 
     private static final int OK_MAX = 299;
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -64,11 +64,8 @@ public final class ApiClient implements AutoCloseable {
      * @param timeout for each request
      */
     public static ApiClient local(String url, Path dataDirectory, Duration timeout) {
-        Path own = dataDirectory.resolve(OWN_CERTIFICATE);
-        HttpClient.Builder builder = HttpClient.newBuilder();
-        if (Files.exists(own)) {
-            builder.sslContext(trusting(own));
-        }
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().sslContext(LocalTrust.of(dataDirectory).api());
         ApiClient client = new ApiClient(url, timeout, builder);
         return client.signIn(() -> Map.of("localKey", client.localKey(dataDirectory)));
     }
@@ -90,33 +87,40 @@ public final class ApiClient implements AutoCloseable {
      * @param timeout for each request
      */
     public static ApiClient of(String url, String name, String password, Duration timeout) {
-        ApiClient client = new ApiClient(url, timeout, HttpClient.newBuilder());
+        return of(url, name, password, timeout, null);
+    }
+
+    /** Signs in as a user, trusting the certificates in a file; null trusts Java's authorities. */
+    public static ApiClient of(
+            String url,
+            String name,
+            String password,
+            Duration timeout,
+            @Nullable Path authorities) {
+        ApiClient client = new ApiClient(url, timeout, trusting(authorities));
         return client.signIn(() -> Map.of("name", name, "password", password));
     }
 
     /** Uses a long-lived API token instead of signing in. */
     public static ApiClient withToken(String url, String token, Duration timeout) {
-        ApiClient client = new ApiClient(url, timeout, HttpClient.newBuilder());
+        return withToken(url, token, timeout, null);
+    }
+
+    /** Uses a token, trusting the certificates in a file; null trusts Java's authorities. */
+    public static ApiClient withToken(
+            String url, String token, Duration timeout, @Nullable Path authorities) {
+        ApiClient client = new ApiClient(url, timeout, trusting(authorities));
         client.token = token.strip();
         return client;
     }
 
-    /** Also trusts Java's authorities: the node may have been given another certificate since. */
-    private static SSLContext trusting(Path certificate) {
-        Path authorities = Path.of(System.getProperty("java.home"), "lib/security/cacerts");
-        try (InputStream in = Files.newInputStream(certificate)) {
-            KeyStore store = KeyStore.getInstance(authorities.toFile(), (char[]) null);
-            store.setCertificateEntry(
-                    "node", CertificateFactory.getInstance("X.509").generateCertificate(in));
-            TrustManagerFactory factory =
-                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, factory.getTrustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException | IOException e) {
-            throw new ApiException("The console's certificate cannot be read: " + e, e);
+    private static HttpClient.Builder trusting(@Nullable Path authorities) {
+        if (authorities == null) {
+            return HttpClient.newBuilder();
         }
+        List<X509Certificate> trusted = TlsFiles.readCertificates("--ca", authorities);
+        return HttpClient.newBuilder()
+                .sslContext(TlsContexts.create(Optional::empty, () -> trusted));
     }
 
     private ApiClient signIn(Supplier<Map<String, String>> credentials) {
@@ -186,6 +190,14 @@ public final class ApiClient implements AutoCloseable {
         try {
             return http.send(
                     request.timeout(timeout).build(), HttpResponse.BodyHandlers.ofString());
+        } catch (SSLException e) {
+            throw new ApiException(
+                    "TLS with "
+                            + url
+                            + " failed ("
+                            + e.getMessage()
+                            + "): check the URL, and name the console's CA with --ca",
+                    e);
         } catch (IOException e) {
             throw new ApiException("The console at " + url + " does not respond: " + e, e);
         } catch (InterruptedException e) {

@@ -1,0 +1,56 @@
+package io.waystation.drill.api;
+
+import io.waystation.spi.tls.TlsContexts;
+import io.waystation.spi.tls.TlsFiles;
+import io.waystation.wire.net.TlsOptions;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import javax.net.ssl.SSLContext;
+
+/**
+ * TLS for tools on a node's machine, from the certificates that the node keeps in its data
+ * directory. The files are read for each connection, because they change while the node runs.
+ * Thread-safe.
+ */
+public record LocalTrust(List<Path> dataDirectories) {
+    private static final String CLUSTER = "tls/local-trust.pem";
+
+    /** Returns the trust of one node. */
+    public static LocalTrust of(Path dataDirectory) {
+        return new LocalTrust(List.of(dataDirectory));
+    }
+
+    /** Returns options for name servers and brokers: TLS while a node has it enabled. */
+    public TlsOptions clientTls() {
+        return TlsOptions.dynamic(
+                () -> !existing(CLUSTER).isEmpty(), () -> false, () -> trusting(CLUSTER));
+    }
+
+    SSLContext api() {
+        return trusting("tls/presented.pem", "console-tls/certificate.pem");
+    }
+
+    private SSLContext trusting(String... names) {
+        return TlsContexts.create(
+                Optional::empty,
+                () ->
+                        existing(names).stream()
+                                .flatMap(
+                                        file ->
+                                                TlsFiles.readCertificates("The node's file", file)
+                                                        .stream())
+                                .toList());
+    }
+
+    private List<Path> existing(String... names) {
+        return dataDirectories.stream()
+                .flatMap(data -> Stream.of(names).map(data::resolve))
+                .filter(Files::isReadable)
+                .toList();
+    }
+}
