@@ -121,10 +121,8 @@ public final class Notifier {
                                     .formatted(of, alarm.value());
             case CERTIFICATE_URGENT, CERTIFICATE_ENDS ->
                     alarm.value() == 0
-                            ? "the certificate of the console of node "
-                                    + of
-                                    + " has ended, or does today"
-                            : "the certificate of the console of node %s ends in %d days"
+                            ? "a certificate of node " + of + " has expired or expires today"
+                            : "a certificate of node %s expires in %d days"
                                     .formatted(of, alarm.value());
             default -> "replica " + of + ": " + alarm.detail();
         };

@@ -1,16 +1,14 @@
 package io.waystation.management.notification;
 
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.tls.TlsFiles;
+
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.MessageDigest;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 
@@ -42,6 +40,8 @@ public record RelayTrust(SSLSocketFactory sockets, boolean checksHostName) {
                     isFile ? authorities(Path.of(text)) : new TrustManager[] {Pin.of(text)},
                     null);
             return new RelayTrust(context.getSocketFactory(), isFile);
+        } catch (WaystationException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalArgumentException(
                     "Cannot read certificates from " + text + ": " + e, e);
@@ -50,19 +50,11 @@ public record RelayTrust(SSLSocketFactory sockets, boolean checksHostName) {
 
     private static TrustManager[] authorities(Path file)
             throws IOException, GeneralSecurityException {
-        if (!Files.isRegularFile(file)) {
-            throw new NoSuchFileException(file.toString());
-        }
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
-        try (InputStream in = Files.newInputStream(file)) {
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                store.setCertificateEntry("trusted-" + store.size(), certificate);
-            }
-        }
-        if (store.size() == 0) {
-            throw new CertificateException("the file contains none");
+        for (X509Certificate certificate :
+                TlsFiles.readCertificates("Cannot read certificates from", file)) {
+            store.setCertificateEntry("trusted-" + store.size(), certificate);
         }
         TrustManagerFactory factory =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
