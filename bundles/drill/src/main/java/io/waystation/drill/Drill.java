@@ -146,7 +146,9 @@ public final class Drill {
     private Waystation connect() {
         // A group that is back is used at once, not only when its client looks again by itself.
         return Waystation.connect(
-                ClientOptions.of(cluster.nameServers()).routeRefreshMs(ROUTE_REFRESH_MS));
+                ClientOptions.of(cluster.nameServers())
+                        .tls(cluster.clientTls())
+                        .routeRefreshMs(ROUTE_REFRESH_MS));
     }
 
     private Load load(Admin admin) {

@@ -178,6 +178,7 @@ public final class Main implements Runnable, GlobalOptions {
             case AlreadyRunningException e -> say(err, e, ExitCode.ALREADY_RUNNING);
             case StartException e -> say(err, e, ExitCode.FAILED);
             case WaystationException e -> say(err, e, ExitCode.FAILED);
+            case io.waystation.spi.WaystationException e -> say(err, e, ExitCode.FAILED);
             case ApiException e -> say(err, e, ExitCode.FAILED);
             case ClusterException e -> say(err, e, ExitCode.FAILED);
             case FileSystemException e ->

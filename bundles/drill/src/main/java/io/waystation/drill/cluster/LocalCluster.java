@@ -7,6 +7,8 @@ import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
 import io.waystation.drill.api.ApiClient;
 import io.waystation.drill.api.ApiException;
+import io.waystation.drill.api.LocalTrust;
+import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +55,9 @@ public final class LocalCluster implements AutoCloseable {
         this.file = file;
         this.launch = launch;
         patience = new Patience(progress);
-        reader = new StatusReader(file.nameServers(), file.nodes().getFirst().clientKeys());
+        reader =
+                new StatusReader(
+                        file.nameServers(), file.nodes().getFirst().clientKeys(), clientTls());
     }
 
     /**
@@ -411,10 +415,18 @@ public final class LocalCluster implements AutoCloseable {
                 });
     }
 
+    /** Returns client options that follow the TLS mode of the nodes. */
+    public TlsOptions clientTls() {
+        return new LocalTrust(
+                        file.nodes().stream().map(node -> node.home().resolve("data")).toList())
+                .clientTls();
+    }
+
     /** Whether a node's name server tells clients of a topic. */
     public boolean tellsOf(String topic, String name) {
         try (Waystation client =
-                Waystation.connect(ClientOptions.of(file.node(name).nameServer()))) {
+                Waystation.connect(
+                        ClientOptions.of(file.node(name).nameServer()).tls(clientTls()))) {
             return client.admin().topics().contains(topic);
         } catch (WaystationException noAnswer) {
             return false;

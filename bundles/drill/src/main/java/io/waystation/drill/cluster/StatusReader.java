@@ -5,6 +5,7 @@ import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
 import io.waystation.wire.Credentials;
+import io.waystation.wire.net.TlsOptions;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,11 +35,12 @@ final class StatusReader implements AutoCloseable {
     /**
      * @param keys file with the keys of a client user who may administer; it can be absent
      */
-    StatusReader(String nameServers, Path keys) {
+    StatusReader(String nameServers, Path keys, TlsOptions tls) {
         Optional<Credentials> credentials = credentials(keys);
         client =
                 Waystation.connect(
                         ClientOptions.of(nameServers)
+                                .tls(tls)
                                 .credentials(() -> credentials)
                                 .connectTimeoutMs(ANSWER_MS_MAX)
                                 .callTimeoutMs(ANSWER_MS_MAX));

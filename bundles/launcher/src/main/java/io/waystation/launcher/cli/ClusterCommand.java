@@ -2,6 +2,7 @@ package io.waystation.launcher.cli;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
+import io.waystation.drill.api.LocalTrust;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;
@@ -14,6 +15,7 @@ import io.waystation.launcher.node.NodeState;
 import io.waystation.launcher.text.ControlCharacters;
 import io.waystation.launcher.text.Terminal;
 import io.waystation.wire.Credentials;
+import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,20 @@ public abstract class ClusterCommand implements Callable<Integer> {
     private @Nullable Path keys;
 
     @Option(
+            names = "--tls",
+            description =
+                    "Use TLS and trust Java's authorities. Without --nameserver, the node's own TLS"
+                            + " mode applies.")
+    private boolean usesTls;
+
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description =
+                    "Use TLS and trust the certificates in this file, as printed by 'tls ca'.")
+    private @Nullable Path authorities;
+
+    @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "5",
@@ -80,9 +96,22 @@ public abstract class ClusterCommand implements Callable<Integer> {
         String chosen = nameServer == null ? ofTheNode() : nameServer;
         Optional<Credentials> credentials = credentials();
         return ClientOptions.of(chosen)
+                .tls(tls())
                 .credentials(() -> credentials)
                 .callTimeoutMs(timeoutMs)
                 .connectTimeoutMs(Math.min(timeoutMs, CONNECT_MS_MAX));
+    }
+
+    private TlsOptions tls() {
+        if (authorities != null) {
+            return TlsOptions.trusting(authorities);
+        }
+        if (usesTls) {
+            return TlsOptions.systemTrust();
+        }
+        return nameServer == null
+                ? LocalTrust.of(home().data()).clientTls()
+                : TlsOptions.disabled();
     }
 
     private Optional<Credentials> credentials() throws IOException {

@@ -11,6 +11,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -34,6 +35,12 @@ public final class ConsoleOptions {
             description = "Console user; the password is read from $WAYSTATION_PASSWORD.")
     private @Nullable String user;
 
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description = "PEM file with the certificate or CA of an https:// --console.")
+    private @Nullable Path authorities;
+
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
 
@@ -49,14 +56,14 @@ public final class ConsoleOptions {
         }
         String token = System.getenv(TOKEN);
         if (console != null && user == null && token != null) {
-            return ApiClient.withToken(console, token, timeout);
+            return ApiClient.withToken(console, token, timeout, authorities);
         }
         if (console == null || user == null) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(),
                     "--console and --user must be specified together");
         }
-        return ApiClient.of(console, user, password(), timeout);
+        return ApiClient.of(console, user, password(), timeout, authorities);
     }
 
     private String password() {

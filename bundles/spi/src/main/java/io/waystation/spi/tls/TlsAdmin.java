@@ -25,7 +25,4 @@ public interface TlsAdmin {
 
     /** Replaces the CA with the prepared one; every node issues itself a new certificate. */
     void activateAuthority();
-
-    /** Deletes a standalone node's stored mode and CA, before it restarts to join a cluster. */
-    void discardForJoin();
 }

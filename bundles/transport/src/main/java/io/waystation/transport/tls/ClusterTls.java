@@ -135,9 +135,4 @@ record ClusterTls(
                 reached,
                 all);
     }
-
-    @Override
-    public void discardForJoin() {
-        service.discardStoredState();
-    }
 }

@@ -61,9 +61,7 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
         }
 
         Authority clustered(long nowMs) {
-            return clusteredMs > 0
-                    ? this
-                    : new Authority(lineage, nowMs, isShared, revision, current, next);
+            return new Authority(lineage, nowMs, isShared, revision, current, next);
         }
 
         Authority with(TlsIdentity signing, @Nullable TlsIdentity prepared, long nowMs) {
@@ -106,6 +104,13 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
                         Comparator.comparingLong(SharedState::modeRevision)
                                 .thenComparing(SharedState::mode));
         return later.with(authority.merge(other.authority));
+    }
+
+    /** A mode that was chosen on a standalone node must not override a cluster's decision. */
+    SharedState clustered(long nowMs) {
+        return authority.clusteredMs() > 0
+                ? this
+                : new SharedState(mode, 0, authority.clustered(nowMs));
     }
 
     SharedState with(Authority changed) {

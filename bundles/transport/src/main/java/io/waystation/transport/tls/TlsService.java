@@ -1,6 +1,5 @@
 package io.waystation.transport.tls;
 
-import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.tls.NodeTls;
@@ -124,7 +123,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
         SharedState state =
                 wanted == null && isEnabled ? SharedState.initial(createAuthority()) : wanted;
         if (state != null && !setup.isStandalone()) {
-            state = state.with(state.authority().clustered(clock.millis()));
+            state = state.clustered(clock.millis());
         }
         TlsIdentity identity = configured.get().identity();
         if (identity == null && state != null && isEnabled) {
@@ -194,11 +193,6 @@ public final class TlsService implements NodeTls, AutoCloseable {
 
     synchronized TlsIdentity createAuthority() {
         return directory.createAuthority();
-    }
-
-    synchronized void discardStoredState() {
-        Check.input(setup.isStandalone(), "This node already belongs to a cluster");
-        directory.writeState(null);
     }
 
     /** Returns how connections between nodes are secured. */

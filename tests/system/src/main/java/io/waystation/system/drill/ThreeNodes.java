@@ -73,7 +73,7 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     public Waystation connect() {
-        return Waystation.connect(ClientOptions.of(cluster.nameServers()));
+        return Waystation.connect(ClientOptions.of(cluster.nameServers()).tls(cluster.clientTls()));
     }
 
     public String master() {
