@@ -118,7 +118,7 @@ public final class ApiClient implements AutoCloseable {
         if (authorities == null) {
             return HttpClient.newBuilder();
         }
-        List<X509Certificate> trusted = TlsFiles.readCertificates("--ca", authorities);
+        List<X509Certificate> trusted = TlsFiles.readCertificates("--console-ca", authorities);
         return HttpClient.newBuilder()
                 .sslContext(TlsContexts.create(Optional::empty, () -> trusted));
     }
@@ -196,7 +196,7 @@ public final class ApiClient implements AutoCloseable {
                             + url
                             + " failed ("
                             + e.getMessage()
-                            + "): check the URL, and name the console's CA with --ca",
+                            + "): check the URL, and name the console's CA with --console-ca",
                     e);
         } catch (IOException e) {
             throw new ApiException("The console at " + url + " does not respond: " + e, e);

@@ -36,7 +36,7 @@ public final class ConsoleOptions {
     private @Nullable String user;
 
     @Option(
-            names = "--ca",
+            names = "--console-ca",
             paramLabel = "FILE",
             description = "PEM file with the certificate or CA of an https:// --console.")
     private @Nullable Path authorities;
