@@ -43,35 +43,27 @@ public final class NameServerComponent {
 
     /** Of the node; DS turns {@code _} into {@code .}. */
     public @interface Settings {
-        /** Where the port is opened. */
-        String bind_address() default "127.0.0.1";
+        String bind_address();
 
-        /** What clients are told; the same as where it is opened when it is empty. */
-        String advertised_address() default "";
+        String advertised_address();
 
-        /** 0 = choose one. */
-        int nameserver_port() default 9876;
+        int nameserver_port();
 
         int nameserver_advertisedPort();
 
-        String node_id() default "node-1";
+        String node_id();
 
-        /** Also of clients of which nothing else is known. */
-        String node_zone() default "default";
+        String node_zone();
 
-        String cluster_name() default "DefaultCluster";
+        String cluster_name();
 
-        /** Of all name servers of the cluster; empty = this one is alone. */
-        String[] nameserver_list() default {};
+        String[] nameserver_list();
 
-        /**
-         * Where the name servers exchange routes; empty = derived from {@link #nameserver_list}.
-         */
-        String[] hazelcast_list() default {};
+        String[] hazelcast_list();
 
-        int hazelcast_port() default 5701;
+        int hazelcast_port();
 
-        String cluster_secret() default "";
+        String cluster_secret();
 
         /** Absolute path of the data directory. */
         String data_folder();

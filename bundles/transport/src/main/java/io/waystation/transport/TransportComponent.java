@@ -36,18 +36,15 @@ public final class TransportComponent implements NodeTransport, PeerDirectory, C
 
     /** Of the node; DS turns {@code _} into {@code .}. */
     public @interface Settings {
-        String node_id() default "node-1";
+        String node_id();
 
-        /** Where the port is opened. */
-        String bind_address() default "127.0.0.1";
+        String bind_address();
 
-        /** 0 = choose one. */
-        int transport_port() default 10913;
+        int transport_port();
 
-        /** This one and others of the cluster, {@code id@host:port}; empty = it is alone. */
-        String[] cluster_nodes() default {};
+        String[] cluster_nodes();
 
-        String cluster_secret() default "";
+        String cluster_secret();
 
         /** Absolute path of the node's data. */
         String data_folder();

@@ -41,6 +41,10 @@ public @interface BrokerSettings {
 
     int broker_defaultQueues();
 
+    boolean broker_autoCreateGroup();
+
+    int broker_message_bytesMax();
+
     int broker_retention_hours();
 
     long broker_retention_bytes();

@@ -104,7 +104,10 @@ final class HostedGroups {
                 layout.initialStrategy(group),
                 replicas,
                 new GroupSetup.Topics(
-                        settings.broker_autoCreateTopic(), settings.broker_defaultQueues()),
+                        settings.broker_autoCreateTopic(),
+                        settings.broker_defaultQueues(),
+                        settings.broker_autoCreateGroup(),
+                        settings.broker_message_bytesMax()),
                 new GroupSetup.Retention(
                         TimeUnit.HOURS.toMillis(settings.broker_retention_hours()),
                         settings.broker_retention_bytes(),

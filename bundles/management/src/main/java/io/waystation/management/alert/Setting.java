@@ -58,9 +58,12 @@ public enum Setting {
     MAIL_PASSWORD(Kind.SECRET, "Password for the mail server."),
     MAIL_FROM(
             Kind.TEXT,
-            MailServer::people,
+            text -> MailServer.people(text),
             "Sender of alarm mail. If empty, the first recipient is used."),
-    MAIL_TO(Kind.TEXT, MailServer::people, "Recipients of alarm mail, separated by commas.");
+    MAIL_TO(
+            Kind.TEXT,
+            text -> MailServer.people(text),
+            "Recipients of alarm mail, separated by commas.");
 
     /** What is shown of a secret that is set. */
     public static final String HIDDEN = "********";

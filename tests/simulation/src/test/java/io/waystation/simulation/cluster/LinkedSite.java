@@ -18,6 +18,7 @@ import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.log.MessageLimits;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.ZoneNetworks;
@@ -154,7 +155,7 @@ final class LinkedSite implements AutoCloseable {
                         patient,
                         64 << 20,
                         true),
-                new GroupSetup.Topics(true, 1),
+                new GroupSetup.Topics(true, 1, true, MessageLimits.BODY_BYTES_MAX),
                 retention,
                 new GroupSetup.Pending(
                         List.of(1_000L),

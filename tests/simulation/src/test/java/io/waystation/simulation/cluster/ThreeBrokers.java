@@ -17,6 +17,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.log.MessageLimits;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.route.ClientZones;
@@ -174,7 +175,7 @@ final class ThreeBrokers implements AutoCloseable {
                 strategy,
                 new BrokerOptions.Replicas(
                         members, members.indexOf(node) + 1, PATIENT, QUARANTINE_BYTES_MAX, true),
-                new GroupSetup.Topics(true, 1),
+                new GroupSetup.Topics(true, 1, true, MessageLimits.BODY_BYTES_MAX),
                 retention,
                 new GroupSetup.Pending(
                         List.of(1_000L),

@@ -64,8 +64,11 @@ final class OneBroker implements AutoCloseable {
     final Queue<String> resets = new ConcurrentLinkedQueue<>();
 
     /** Takes effect at the next {@link #reopen}. */
-    ClusterFeatures features = ClusterFeatures.latest();
+    ClusterFeatures features;
 
+    private static final GroupSetup.Topics DEFAULT_RULES = new GroupSetup.Topics(true, 4);
+
+    private final GroupSetup.Topics rules;
     private final Path directory;
     private final LocalNameServer nameServer = new LocalNameServer();
     private final NodeThreads threads;
@@ -89,6 +92,16 @@ final class OneBroker implements AutoCloseable {
     }
 
     OneBroker(Path directory, NodeThreads threads) {
+        this(directory, threads, DEFAULT_RULES, ClusterFeatures.latest());
+    }
+
+    OneBroker(
+            Path directory,
+            NodeThreads threads,
+            GroupSetup.Topics rules,
+            ClusterFeatures features) {
+        this.rules = rules;
+        this.features = features;
         this.directory = directory;
         this.threads = threads;
         open();
@@ -106,7 +119,7 @@ final class OneBroker implements AutoCloseable {
                         8L << 20);
         broker =
                 new Broker(
-                        options(directory),
+                        options(directory, rules),
                         new NodeServices(
                                 new LmdbGroupStoreProvider(smallFiles),
                                 nameServer.registry(),
@@ -121,6 +134,10 @@ final class OneBroker implements AutoCloseable {
     }
 
     static BrokerOptions options(Path directory) {
+        return options(directory, DEFAULT_RULES);
+    }
+
+    private static BrokerOptions options(Path directory, GroupSetup.Topics rules) {
         return new BrokerOptions(
                 new NodeId("n1"),
                 "default",
@@ -131,7 +148,7 @@ final class OneBroker implements AutoCloseable {
                 directory,
                 "single",
                 BrokerOptions.Replicas.ALONE,
-                new GroupSetup.Topics(true, 4),
+                rules,
                 GroupSetup.Retention.FOREVER,
                 new GroupSetup.Pending(
                         List.of(30L),
