@@ -47,6 +47,18 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>com.github.victools</groupId>
+      <artifactId>jsonschema-generator</artifactId>
+      <version>4.38.0</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -97,7 +109,8 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeGroupIds>org.eclipse.angus,jakarta.mail,jakarta.activation,io.micrometer,io.prometheus,org.hdrhistogram</includeGroupIds>
+              <includeGroupIds>org.eclipse.angus,jakarta.mail,jakarta.activation,io.micrometer,io.prometheus,org.hdrhistogram,com.github.victools,com.fasterxml</includeGroupIds>
+              <excludeGroupIds>com.fasterxml.jackson</excludeGroupIds>
               <!-- Only the text format is served. -->
               <excludeArtifactIds>prometheus-metrics-exposition-formats</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>

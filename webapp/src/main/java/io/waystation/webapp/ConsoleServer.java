@@ -10,6 +10,7 @@ import com.vaadin.flow.server.startup.LookupServletContainerInitializer;
 import com.vaadin.flow.server.startup.RouteRegistryInitializer;
 import com.vaadin.flow.server.startup.VaadinAppShellInitializer;
 
+import io.waystation.management.api.HttpApi;
 import io.waystation.management.service.Management;
 import io.waystation.webapp.api.ApiServlet;
 import io.waystation.webapp.api.MonitoringServlet;
@@ -79,12 +80,14 @@ public final class ConsoleServer {
      *
      * @param key of HTTPS; null: plain HTTP
      * @param areMetricsOpen whether direct loopback requests for metrics need no token
+     * @param hasConsole false to serve only the API, metrics and health checks
      */
     static ConsoleServer start(
             ServerSocketChannel port,
-            Management management,
+            HttpApi api,
             @Nullable ServerKey key,
-            boolean areMetricsOpen)
+            boolean areMetricsOpen,
+            boolean hasConsole)
             throws Exception {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
@@ -100,10 +103,12 @@ public final class ConsoleServer {
             connector.open(port);
             server.addConnector(connector);
             server.addBean(new NetworkConnectionLimit(connectionsMax(), connector));
-            server.setHandler(
-                    handler(
-                            application(management, ticker, key != null, areMetricsOpen),
-                            key != null));
+            ServletContextHandler context =
+                    hasConsole
+                            ? application(api.management(), ticker, key != null)
+                            : new ServletContextHandler("/");
+            addApi(context, api, areMetricsOpen);
+            server.setHandler(handler(context, key != null));
             server.setStopTimeout(STOP_MS_MAX);
             server.start();
             return new ConsoleServer(server, ticker);
@@ -160,7 +165,7 @@ public final class ConsoleServer {
     }
 
     private static ServletContextHandler application(
-            Management management, Ticker ticker, boolean isSecure, boolean areMetricsOpen) {
+            Management management, Ticker ticker, boolean isSecure) {
         ServletContextHandler context =
                 new ServletContextHandler("/", ServletContextHandler.SESSIONS);
         context.setClassLoader(ConsoleServer.class.getClassLoader());
@@ -183,16 +188,19 @@ public final class ConsoleServer {
         initialize(context, new VaadinAppShellInitializer(), AppShell.class);
         JakartaWebSocketServletContainerInitializer.configure(context, null);
         context.addEventListener(new JSR356WebsocketInitializer());
+        context.addServlet(console(), "/*");
+        return context;
+    }
+
+    private static void addApi(ServletContextHandler context, HttpApi api, boolean areMetricsOpen) {
         context.addFilter(new SecurityHeaders(), "/*", EnumSet.of(DispatcherType.REQUEST));
-        ApiServlet api = new ApiServlet(management);
-        context.addServlet(new ServletHolder(api), "/api/v1/*");
+        ApiServlet servlet = new ApiServlet(api);
+        context.addServlet(new ServletHolder(servlet), "/api/v1/*");
         ServletHolder monitoring =
                 new ServletHolder(
                         new MonitoringServlet(
-                                management.monitoring(), api::operator, areMetricsOpen));
+                                api.management().monitoring(), servlet::operator, areMetricsOpen));
         MonitoringServlet.PATHS.forEach(path -> context.addServlet(monitoring, path));
-        context.addServlet(console(), "/*");
-        return context;
     }
 
     private static void initialize(

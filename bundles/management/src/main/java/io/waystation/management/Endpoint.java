@@ -12,7 +12,8 @@ import java.lang.annotation.Target;
  * name to the query (GET, DELETE) or to the fields of the JSON body, so <b>their names are part of
  * the API</b>. They are required unless they have a {@link Default} or are {@code @Nullable}. The
  * result is the response: {@code void} is 204, an empty {@code Optional} is 404, and a {@code List}
- * from a GET can be paged. The method must authorize the request through its {@link ActionContext}.
+ * from a GET can be paged. A method with an {@code OutputStream} parameter writes a download to it.
+ * The method must authorize the request through its {@link ActionContext}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

@@ -38,6 +38,11 @@ public final class ManagementException extends RuntimeException {
         this.reason = reason;
     }
 
+    /** Returns the standard NOT_FOUND error for a named object, such as a topic. */
+    public static ManagementException notFound(String kind, String name) {
+        return new ManagementException(Reason.NOT_FOUND, "There is no " + kind + " " + name);
+    }
+
     public Reason reason() {
         return reason;
     }

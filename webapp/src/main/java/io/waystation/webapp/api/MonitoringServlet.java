@@ -1,6 +1,7 @@
 package io.waystation.webapp.api;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.api.Json;
 import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.service.Operator;
 
@@ -9,8 +10,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 import org.jspecify.annotations.Nullable;
-
-import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.util.List;
@@ -72,12 +71,12 @@ public final class MonitoringServlet extends HttpServlet {
                         ? HttpServletResponse.SC_OK
                         : HttpServletResponse.SC_SERVICE_UNAVAILABLE);
         response.setContentType("application/json");
-        JsonMapper.shared()
-                .writeValue(
-                        response.getOutputStream(),
-                        problem == null
-                                ? Map.of("status", "UP")
-                                : Map.of("status", "DOWN", "reason", problem));
+        response.getOutputStream()
+                .write(
+                        Json.bytes(
+                                problem == null
+                                        ? Map.of("status", "UP")
+                                        : Map.of("status", "DOWN", "reason", problem)));
     }
 
     private void metrics(HttpServletRequest request, HttpServletResponse response)

@@ -8,6 +8,8 @@ import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.NodeState;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 
 /** Connects to the HTTP API of the node that runs in a home directory. Stateless. */
@@ -28,13 +30,18 @@ public final class LocalApi {
                             + home.root()
                             + "; start it, or select a node with --console");
         }
+        // Only a node without the console role writes this file.
+        Path apiUrl = home.data().resolve("api-url");
+        if (Files.exists(apiUrl)) {
+            return ApiClient.local(Files.readString(apiUrl), home.data(), timeout);
+        }
         String url =
                 NodeState.read(home)
                         .map(state -> state.roles().get(Role.CONSOLE.word()))
                         .orElseThrow(
                                 () ->
                                         new StartException(
-                                                "The node has no console or is not ready; select"
+                                                "The node has no HTTP API or is not ready; select"
                                                         + " another node with --console"));
         return ApiClient.local(url, home.data(), timeout);
     }

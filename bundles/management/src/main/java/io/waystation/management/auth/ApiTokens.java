@@ -3,6 +3,8 @@ package io.waystation.management.auth;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.Role;
 
@@ -24,6 +26,7 @@ public final class ApiTokens {
     }
 
     /** Returns all tokens, by name. */
+    @Endpoint(route = "GET /tokens", action = "SEE_API_TOKENS", summary = "Lists the API tokens")
     public List<ApiToken> list() {
         return context.read(SEE_API_TOKENS, store::list);
     }
@@ -49,7 +52,21 @@ public final class ApiTokens {
      *
      * @throws ManagementException NOT_FOUND if there is none of that name
      */
+    @Endpoint(
+            route = "DELETE /tokens/{name}",
+            action = "REVOKE_API_TOKEN",
+            summary = "Revokes an API token")
     public void revoke(String name) {
         context.change(REVOKE_API_TOKEN, new Change(name, "", ""), () -> store.revoke(name));
+    }
+
+    record NewToken(String token) {}
+
+    @Endpoint(
+            route = "POST /tokens",
+            action = "CREATE_API_TOKEN",
+            summary = "Creates an API token and returns its secret, once")
+    NewToken issue(String name, @Default("viewer") Role role) {
+        return new NewToken(create(name, role));
     }
 }

@@ -13,6 +13,7 @@ public final class Session {
     public static final String LOCAL_USER = "(local)";
 
     private static final long LOCAL_VERSION = -1;
+    private static final long DELEGATED_VERSION = -2;
 
     private final String id;
     private final String who;
@@ -56,7 +57,12 @@ public final class Session {
         return new Session("", "token:" + token.name(), 0, from, nowMs, token.role());
     }
 
-    /** Empty unless the session is that of an API token. */
+    /** Lasts for one request that another node has authenticated. */
+    public static Session delegated(String who, Role role, String from, long nowMs) {
+        return new Session("", who, DELEGATED_VERSION, from, nowMs, role);
+    }
+
+    /** Empty unless the session is delegated or that of an API token. */
     Optional<Role> tokenRole() {
         return Optional.ofNullable(tokenRole);
     }

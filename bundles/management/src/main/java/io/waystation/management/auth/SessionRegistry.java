@@ -60,7 +60,7 @@ public final class SessionRegistry {
      *
      * @throws ManagementException NOT_SIGNED_IN when it is over
      */
-    void use(Session session) {
+    public void use(Session session) {
         check(session);
         session.use(clock.millis());
     }

@@ -3,6 +3,8 @@ package io.waystation.management.auth;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
 import io.waystation.management.Role;
 
 import java.util.List;
@@ -27,6 +29,10 @@ public final class Sessions {
     }
 
     /** In the order in which they began. */
+    @Endpoint(
+            route = "GET /sessions",
+            action = "SEE_SESSIONS",
+            summary = "Lists this node's sessions")
     public List<OpenSession> list() {
         return context.read(
                 SEE_SESSIONS,
@@ -49,5 +55,14 @@ public final class Sessions {
                 END_SESSION,
                 new Change(seen.who(), "from=" + seen.from(), ""),
                 () -> registry.end(registry.find(seen.id())));
+    }
+
+    @Endpoint(route = "DELETE /sessions/{id}", action = "END_SESSION", summary = "Ends a session")
+    void endById(String id) {
+        end(
+                list().stream()
+                        .filter(each -> each.id().equals(id))
+                        .findFirst()
+                        .orElseThrow(() -> ManagementException.notFound("session", id)));
     }
 }

@@ -3,6 +3,8 @@ package io.waystation.management.auth;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
 import io.waystation.management.Role;
 
 import java.util.List;
@@ -26,10 +28,12 @@ public final class Users {
     }
 
     /** By name. */
+    @Endpoint(route = "GET /users", action = "SEE_USERS", summary = "Lists the console users")
     public List<User> list() {
         return context.read(SEE_USERS, accounts::list);
     }
 
+    @Endpoint(route = "POST /users", action = "ADD_USER", summary = "Creates a console user")
     public void add(String name, Role role, String password) {
         context.change(
                 ADD_USER,
@@ -46,7 +50,24 @@ public final class Users {
     }
 
     /** The last administrator stays. */
+    @Endpoint(
+            route = "DELETE /users/{name}",
+            action = "REMOVE_USER",
+            summary = "Deletes a console user")
     public void remove(String name) {
         context.change(REMOVE_USER, new Change(name, "", ""), () -> accounts.remove(name));
+    }
+
+    @Endpoint(
+            route = "POST /users/{name}",
+            action = "CHANGE_ROLE",
+            summary = "Changes a user's role and ends their sessions")
+    void changeRoleByName(String name, Role role) {
+        changeRole(
+                list().stream()
+                        .filter(each -> each.name().equals(name))
+                        .findFirst()
+                        .orElseThrow(() -> ManagementException.notFound("user", name)),
+                role);
     }
 }

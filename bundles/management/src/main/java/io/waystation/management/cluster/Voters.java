@@ -5,6 +5,7 @@ import io.waystation.controller.ControllerView;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
@@ -56,6 +57,10 @@ public final class Voters {
     }
 
     /** Those that vote, and those that shall. */
+    @Endpoint(
+            route = "GET /voters",
+            action = "SEE_NODES",
+            summary = "Lists the current and desired controller voters")
     public List<Voter> list() {
         return context.read(Nodes.SEE_NODES, () -> list(view()));
     }
@@ -90,11 +95,19 @@ public final class Voters {
     }
 
     /** What it means that some nodes more vote. */
+    @Endpoint(
+            route = "GET /voters/{name}/add",
+            action = "ADD_VOTER",
+            summary = "Previews adding nodes as voters")
     public VoterChange previewAdd(List<String> nodes) {
         return context.preview(ADD_VOTER, () -> adding(view(), nodes));
     }
 
     /** What it means that some nodes do not vote any more. */
+    @Endpoint(
+            route = "GET /voters/{name}/remove",
+            action = "REMOVE_VOTER",
+            summary = "Previews removing voters")
     public VoterChange previewRemove(List<String> nodes) {
         return context.preview(REMOVE_VOTER, () -> VoterChange.removing(wanted(view()), nodes));
     }
@@ -110,6 +123,11 @@ public final class Voters {
      * @throws ManagementException INVALID with the obstacle, CONFLICT when the configuration
      *     document was changed meanwhile, FAILED when it has not come about yet
      */
+    @Endpoint(
+            route = "POST /voters/{name}/add",
+            action = "ADD_VOTER",
+            summary = "Adds nodes as voters, one at a time",
+            lenient = true)
     public List<Voter> add(List<String> nodes) {
         return context.apply(
                 ADD_VOTER,
@@ -122,6 +140,11 @@ public final class Voters {
      *
      * @throws ManagementException as {@link #add}
      */
+    @Endpoint(
+            route = "POST /voters/{name}/remove",
+            action = "REMOVE_VOTER",
+            summary = "Removes voters, one at a time",
+            lenient = true)
     public List<Voter> remove(List<String> nodes) {
         return context.apply(
                 REMOVE_VOTER,

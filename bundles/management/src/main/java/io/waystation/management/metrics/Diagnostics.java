@@ -3,6 +3,8 @@ package io.waystation.management.metrics;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
@@ -61,7 +63,11 @@ public final class Diagnostics {
      *
      * @param words each of which occurs in an entry, whether in capitals or not
      */
-    public String tail(String words) {
+    @Endpoint(
+            route = "GET /log",
+            action = "SEE_LOG",
+            summary = "Returns the newest 500 log entries that contain all the words")
+    public String tail(@Default("") String words) {
         return context.read(
                 SEE_LOG,
                 () -> {
@@ -106,6 +112,10 @@ public final class Diagnostics {
     }
 
     /** Names of the log's files, the newest first. */
+    @Endpoint(
+            route = "GET /log/files",
+            action = "SEE_LOG",
+            summary = "Lists the log files, newest first")
     public List<String> files() {
         return context.read(SEE_LOG, this::names);
     }
@@ -128,6 +138,10 @@ public final class Diagnostics {
      *
      * @throws ManagementException NOT_FOUND when there is no such file
      */
+    @Endpoint(
+            route = "GET /log/files/{name}",
+            action = "EXPORT_LOG",
+            summary = "Downloads a log file")
     public void export(String file, OutputStream out) {
         context.change(
                 EXPORT_LOG,

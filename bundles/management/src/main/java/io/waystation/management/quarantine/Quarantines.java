@@ -3,6 +3,8 @@ package io.waystation.management.quarantine;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
@@ -42,6 +44,10 @@ public final class Quarantines {
         this.broker = broker;
     }
 
+    @Endpoint(
+            route = "GET /quarantine",
+            action = "SEE_QUARANTINE",
+            summary = "Lists the log tails that this node has quarantined")
     public List<QuarantinedTail> list() {
         return context.read(
                 SEE_QUARANTINE,
@@ -54,6 +60,10 @@ public final class Quarantines {
      * @param from number of the first
      * @throws ManagementException NOT_FOUND when there is no such tail
      */
+    @Endpoint(
+            route = "GET /quarantine/{name}/messages",
+            action = "EXPORT_QUARANTINE",
+            summary = "Returns a page of messages; continue from 'next' until it is -1")
     public QuarantinedMessages messages(String id, long from) {
         return context.apply(EXPORT_QUARANTINE, change(id, from), () -> read(id, from));
     }
@@ -84,12 +94,18 @@ public final class Quarantines {
      * id that its sender gave it, is not stored again.
      *
      * @param from number of the first
-     * @param isPreview only say what would be done
+     * @param preview only say what would be done
      * @throws ManagementException NOT_FOUND when there is no such tail, FAILED when a message could
      *     not be stored: the same call again goes on there
      */
-    public Republished republish(String id, long from, boolean isPreview) {
-        return isPreview
+    @Endpoint(
+            route = "POST /quarantine/{name}/republish",
+            action = "REPUBLISH_QUARANTINE",
+            summary = "Republishes a page of messages; continue from 'next' until it is -1",
+            lenient = true)
+    public Republished republish(
+            String id, @Default("0") long from, @Default("false") boolean preview) {
+        return preview
                 ? context.preview(REPUBLISH_QUARANTINE, () -> sendAgain(id, from, true))
                 : context.apply(
                         REPUBLISH_QUARANTINE, change(id, from), () -> sendAgain(id, from, false));
@@ -100,18 +116,17 @@ public final class Quarantines {
      *
      * @param progress hears what has become of them so far, and answers whether to go on
      */
-    public void republish(String id, boolean isPreview, Predicate<Republished> progress) {
-        Republished soFar = republish(id, 0, isPreview);
+    public void republish(String id, boolean preview, Predicate<Republished> progress) {
+        Republished soFar = republish(id, 0, preview);
         while (progress.test(soFar) && soFar.next() >= 0) {
-            soFar = soFar.and(republish(id, soFar.next(), isPreview));
+            soFar = soFar.and(republish(id, soFar.next(), preview));
         }
     }
 
-    private Republished sendAgain(String id, long from, boolean isPreview) {
+    private Republished sendAgain(String id, long from, boolean preview) {
         String group = group(id);
         Republishing republishing =
-                new Republishing(
-                        new Republishing.From(id, group, from), cluster.admin(), isPreview);
+                new Republishing(new Republishing.From(id, group, from), cluster.admin(), preview);
         long next = walk(id, republishing);
         return new Republished(next, republishing.counts());
     }
@@ -125,6 +140,11 @@ public final class Quarantines {
      *
      * @throws ManagementException NOT_FOUND when there is no such tail
      */
+    @Endpoint(
+            route = "DELETE /quarantine/{name}",
+            action = "REMOVE_QUARANTINE",
+            summary = "Deletes a quarantined tail permanently",
+            lenient = true)
     public void remove(String id) {
         context.change(
                 REMOVE_QUARANTINE,

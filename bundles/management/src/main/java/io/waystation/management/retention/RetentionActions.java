@@ -4,6 +4,7 @@ import io.waystation.client.Admin;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
@@ -32,6 +33,10 @@ public final class RetentionActions {
     }
 
     /** Returns the current state, which is also the preview of both actions. */
+    @Endpoint(
+            route = "GET /broker-groups/{name}/retention",
+            action = "SEE_BROKER_GROUPS",
+            summary = "Returns the state of retention, and previews release and resume")
     public RetentionReport status(String group) {
         return context.read(BrokerGroups.SEE_BROKER_GROUPS, () -> request(group, "status", 0));
     }
@@ -42,6 +47,10 @@ public final class RetentionActions {
      * @param position the previewed {@link RetentionReport#releasePosition}; nothing after it is
      *     deleted
      */
+    @Endpoint(
+            route = "POST /broker-groups/{name}/retention/release",
+            action = "RELEASE_SPACE",
+            summary = "Deletes the oldest messages, read or not, up to the previewed position")
     public RetentionReport release(String group, long position) {
         return context.apply(
                 RELEASE_SPACE,
@@ -56,6 +65,10 @@ public final class RetentionActions {
     }
 
     /** Confirms the clock, which ends a pause of age retention. */
+    @Endpoint(
+            route = "POST /broker-groups/{name}/retention/resume",
+            action = "RESUME_RETENTION",
+            summary = "Confirms the clock and resumes age retention")
     public RetentionReport resume(String group) {
         return context.apply(
                 RESUME_RETENTION, new Change(group, "", ""), () -> request(group, "resume", 0));

@@ -199,7 +199,7 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
                     : CallMessage.of(Kind.RESPONSE, request.id(), "", handler.apply(request));
         } catch (ManagementException e) {
             return request.error(e.reason(), e.getMessage());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             LOG.error("Management call {} failed", request.name(), e);
             return request.error(
                     Reason.FAILED, "Internal error on node " + transport.self() + "; see its log");

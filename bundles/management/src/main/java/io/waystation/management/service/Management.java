@@ -3,6 +3,7 @@ package io.waystation.management.service;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Role;
 import io.waystation.management.acl.NodeAccess;
 import io.waystation.management.alert.AlarmBoard;
 import io.waystation.management.alert.AlarmReceiver;
@@ -307,6 +308,11 @@ public final class Management {
                     Reason.NOT_SIGNED_IN, "The API token is unknown or revoked");
         }
         return new Operator(Session.ofToken(token.get(), from, System.currentTimeMillis()), parts);
+    }
+
+    /** Returns an operator for one request that another node has authenticated. */
+    public Operator delegate(String user, Role role, String from) {
+        return new Operator(Session.delegated(user, role, from, System.currentTimeMillis()), parts);
     }
 
     /** Whether there is no account yet, so that the first one can be made with the set-up code. */

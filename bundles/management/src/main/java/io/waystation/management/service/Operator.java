@@ -203,6 +203,11 @@ public final class Operator {
         return gate.role(session);
     }
 
+    /** Resets the session's idle timeout, as every action does. */
+    public void keepAlive() {
+        registry.use(session);
+    }
+
     /** Whether an action would be allowed now, to show or hide it. */
     public boolean may(Action action) {
         return gate.allows(session, action);

@@ -3,6 +3,8 @@ package io.waystation.management.upgrade;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
@@ -37,22 +39,30 @@ public final class Upgrades {
     /**
      * Returns the feature levels, and whatever would block finalization.
      *
-     * @param ignoredNodes ids of retired nodes
+     * @param ignoreNodes ids of retired nodes
      */
-    public Upgrade status(List<String> ignoredNodes) {
+    @Endpoint(
+            route = "GET /cluster",
+            action = "FINALIZE_UPGRADE",
+            summary = "Previews finalization: cluster id, feature levels and blockers")
+    public Upgrade status(@Default("") List<String> ignoreNodes) {
         return context.preview(
-                FINALIZE_UPGRADE, () -> Upgrade.of(cluster.status(nodeIds(ignoredNodes))));
+                FINALIZE_UPGRADE, () -> Upgrade.of(cluster.status(nodeIds(ignoreNodes))));
     }
 
     /**
      * Raises the cluster to the latest feature level. Irreversible; blocks for up to ten seconds.
      *
-     * @param ignoredNodes ids of retired nodes
+     * @param ignoreNodes ids of retired nodes
      * @throws ManagementException CONFLICT while a node is old or unreachable; FAILED if a node has
      *     not stored the level
      */
-    public Upgrade finalizeUpgrade(List<String> ignoredNodes) {
-        Set<NodeId> ignored = nodeIds(ignoredNodes);
+    @Endpoint(
+            route = "POST /cluster/finalize-upgrade",
+            action = "FINALIZE_UPGRADE",
+            summary = "Raises the cluster to the latest feature level; irreversible")
+    public Upgrade finalizeUpgrade(@Default("") List<String> ignoreNodes) {
+        Set<NodeId> ignored = nodeIds(ignoreNodes);
         UpgradeStatus before = cluster.status(ignored);
         String after = before.supportedLevel() + (ignored.isEmpty() ? "" : ", ignoring " + ignored);
         return context.apply(

@@ -6,11 +6,11 @@ import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.management.upgrade.Upgrade;
 import io.waystation.management.upgrade.Upgrades;
-import io.waystation.webapp.api.UpgradeApi;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The dialog that previews and finalizes an upgrade. */
 final class UpgradeForm {
@@ -31,7 +31,11 @@ final class UpgradeForm {
         retired.setVisible(!upgrade.nodes().stream().allMatch(Upgrade.Member::reachable));
         Runnable submit =
                 () -> {
-                    List<String> ignored = UpgradeApi.split(retired.getValue());
+                    List<String> ignored =
+                            Stream.of(retired.getValue().split(","))
+                                    .map(String::strip)
+                                    .filter(node -> !node.isEmpty())
+                                    .toList();
                     view.inBackground(
                             () -> upgrades.finalizeUpgrade(ignored),
                             view.getTranslation("upgrade.done"));

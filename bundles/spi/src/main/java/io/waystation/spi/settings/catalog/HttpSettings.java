@@ -51,6 +51,19 @@ final class HttpSettings {
                                     + " only on a trusted network or behind a proxy that terminates"
                                     + " TLS."),
                     Setting.node(
+                            "api.enabled",
+                            new Flag(),
+                            true,
+                            "Whether a node without the console role serves the HTTP API, metrics"
+                                    + " and health checks. It uses the console's address and TLS"
+                                    + " settings."),
+                    Setting.node(
+                            "api.port",
+                            new Port(),
+                            8179,
+                            "Port of the HTTP API on a node without the console role. If the port"
+                                    + " is in use, the node logs a warning and starts without it."),
+                    Setting.node(
                             "metrics.openToLoopback",
                             new Flag(),
                             true,

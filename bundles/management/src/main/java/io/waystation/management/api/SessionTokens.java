@@ -1,4 +1,4 @@
-package io.waystation.webapp.api;
+package io.waystation.management.api;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -11,11 +11,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Who signed in through the HTTP API. A token lasts half an hour after its last use, at most until
- * the node stops, and there are at most {@value #TOKENS_MAX}: the one unused for longest goes
- * first. Any thread.
+ * The bearer tokens of API sessions. A token expires 30 minutes after its last use, or when the
+ * node stops. Beyond {@value #TOKENS_MAX}, the least recently used one is evicted. Thread-safe.
  */
-final class Tokens {
+final class SessionTokens {
 
     static final int TOKENS_MAX = 1_000;
 
@@ -57,7 +56,8 @@ final class Tokens {
             }
         }
         throw new ManagementException(
-                Reason.NOT_SIGNED_IN, "there is no such token: POST /api/v1/session");
+                Reason.NOT_SIGNED_IN,
+                "The token is missing or expired; sign in with POST /api/v1/session");
     }
 
     void end(String token) {

@@ -1,0 +1,110 @@
+package io.waystation.management.api;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Role;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.service.Management;
+import io.waystation.management.service.Operator;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+
+/**
+ * Runs a request on the node that its {@code onNode} parameter names. That node checks the user's
+ * role and writes the audit record. Thread-safe.
+ */
+final class Forwarder {
+    static final String PARAMETER = "onNode";
+
+    /** As Base64, this fits into one message between nodes. */
+    private static final int BODY_BYTES_MAX = 10 << 20;
+
+    private static final NodeCall<Request, Response> CALL =
+            new NodeCall<>("api.forward", Request.class, Response.class, Duration.ofMinutes(5));
+
+    /** The body is in Base64, as is that of the response. */
+    record Request(String user, Role role, ApiRequest head, String body) {}
+
+    record Response(int status, Map<String, String> headers, String body) {}
+
+    private final Management management;
+    private final NodeCalls calls;
+
+    Forwarder(Management management, NodeCalls calls) {
+        this.management = management;
+        this.calls = calls;
+        calls.serve(CALL, this::serve);
+    }
+
+    void forward(String node, Operator operator, ApiRequest head, byte[] body, ApiResponse response)
+            throws IOException {
+        checkSize(body.length);
+        operator.keepAlive();
+        Response result =
+                calls.call(
+                        node,
+                        CALL,
+                        new Request(
+                                operator.name(),
+                                operator.role(),
+                                head,
+                                Base64.getEncoder().encodeToString(body)));
+        response.begin(result.status(), result.headers())
+                .write(Base64.getDecoder().decode(result.body()));
+    }
+
+    private Response serve(Request request) {
+        Operator operator =
+                management.delegate(request.user(), request.role(), request.head().address());
+        Route route = Routes.find(request.head());
+        Buffer buffer = new Buffer();
+        try {
+            route.run(
+                    Routes.target(route, operator),
+                    request.head(),
+                    Base64.getDecoder().decode(request.body()),
+                    buffer);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new Response(
+                buffer.status,
+                buffer.headers,
+                Base64.getEncoder().encodeToString(buffer.toByteArray()));
+    }
+
+    private static void checkSize(int bytes) {
+        if (bytes > BODY_BYTES_MAX) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "A forwarded body is limited to 10 MiB; send the request to that node"
+                            + " directly");
+        }
+    }
+
+    private static final class Buffer extends ByteArrayOutputStream implements ApiResponse {
+        private int status;
+        private Map<String, String> headers = Map.of();
+
+        @Override
+        public OutputStream begin(int status, Map<String, String> headers) {
+            this.status = status;
+            this.headers = headers;
+            reset();
+            return this;
+        }
+
+        @Override
+        public synchronized void write(byte[] bytes, int offset, int length) {
+            checkSize(size() + length);
+            super.write(bytes, offset, length);
+        }
+    }
+}

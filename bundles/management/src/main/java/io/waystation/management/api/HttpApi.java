@@ -1,0 +1,106 @@
+package io.waystation.management.api;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.ApiToken;
+import io.waystation.management.plugin.PluginFile;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.service.Management;
+import io.waystation.management.service.Operator;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * Serves {@code /api/v1}. Credentials travel in a header, never in a cookie, so another site cannot
+ * make a browser send them. Thread-safe.
+ */
+@Component(service = HttpApi.class, property = NodeCalls.HANDLER_PROPERTY)
+public final class HttpApi {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
+    private static final int BODY_BYTES_MAX = 4 << 20;
+
+    private final Management management;
+    private final Forwarder forwarder;
+    private final SessionTokens tokens = new SessionTokens();
+
+    @Activate
+    public HttpApi(@Reference Management management, @Reference NodeCalls calls) {
+        this.management = management;
+        forwarder = new Forwarder(management, calls);
+    }
+
+    /** Returns the service behind this API. */
+    public Management management() {
+        return management;
+    }
+
+    /**
+     * Returns the user of a session token or an API token.
+     *
+     * @throws ManagementException NOT_SIGNED_IN if the token is unknown, expired or revoked
+     */
+    public Operator authenticate(String token, String address) {
+        return token.startsWith(ApiToken.PREFIX)
+                ? management.authenticate(token, address)
+                : tokens.operator(token);
+    }
+
+    /**
+     * Serves one request; a failure is sent as an error response.
+     *
+     * @param token the bearer token; empty if there is none
+     */
+    public void serve(ApiRequest request, String token, InputStream body, ApiResponse response)
+            throws IOException {
+        try {
+            dispatch(request, token, body, response);
+        } catch (ManagementException e) {
+            response.error(e);
+        } catch (RuntimeException e) {
+            LOG.error("API request {} {} failed", request.method(), request.path(), e);
+            response.json(
+                    500,
+                    new ApiResponse.ApiError(Reason.FAILED, "Internal error; see the node's log"));
+        }
+    }
+
+    private void dispatch(ApiRequest request, String token, InputStream in, ApiResponse response)
+            throws IOException {
+        Route route = Routes.find(request);
+        if (Routes.isPublic(route)) {
+            route.run(
+                    new PublicApi(management, tokens, token, request.address()),
+                    request,
+                    read(in, BODY_BYTES_MAX),
+                    response);
+            return;
+        }
+        Operator operator = authenticate(token, request.address());
+        // Evaluated for every route, because it also rejects a session that has ended.
+        boolean isAllowed = operator.may(Routes.action(route));
+        byte[] body =
+                read(in, isAllowed && route.isUpload() ? PluginFile.BYTES_MAX : BODY_BYTES_MAX);
+        String node = request.query().getOrDefault(Forwarder.PARAMETER, management.nodeId());
+        if (node.equals(management.nodeId())) {
+            route.run(Routes.target(route, operator), request, body, response);
+        } else {
+            forwarder.forward(node, operator, request, body, response);
+        }
+    }
+
+    private static byte[] read(InputStream in, int bytesMax) throws IOException {
+        byte[] bytes = in.readNBytes(bytesMax + 1);
+        if (bytes.length > bytesMax) {
+            throw new ManagementException(
+                    Reason.INVALID, "The request is larger than " + (bytesMax >> 20) + " MiB");
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,52 @@
+package io.waystation.management.api;
+
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+import io.waystation.management.Role;
+import io.waystation.management.service.Management;
+import io.waystation.management.service.Operator;
+
+import org.jspecify.annotations.Nullable;
+
+/** The HTTP routes that need no role. */
+record PublicApi(Management management, SessionTokens tokens, String token, String address) {
+
+    record SignedIn(String token, Role role) {}
+
+    @Endpoint(route = "GET /openapi.json", action = "", summary = "Returns this document")
+    Object openApi() {
+        return OpenApi.DOCUMENT;
+    }
+
+    @Endpoint(
+            route = "POST /set-up",
+            action = "",
+            summary = "Creates the first administrator with the node's setup code, and signs in",
+            lenient = true)
+    SignedIn setUp(
+            @Default("") String code, @Default("") String name, @Default("") String password) {
+        return begin(management.setUp(code, name, password, address));
+    }
+
+    @Endpoint(
+            route = "POST /session",
+            action = "",
+            summary = "Signs in and returns a bearer token",
+            lenient = true)
+    SignedIn signIn(
+            @Default("") String name, @Default("") String password, @Nullable String localKey) {
+        return begin(
+                localKey == null
+                        ? management.signIn(name, password, address)
+                        : management.signInLocally(localKey, address));
+    }
+
+    @Endpoint(route = "DELETE /session", action = "", summary = "Signs out", lenient = true)
+    void signOut() {
+        tokens.end(token);
+    }
+
+    private SignedIn begin(Operator operator) {
+        return new SignedIn(tokens.begin(operator), operator.role());
+    }
+}

@@ -1,0 +1,192 @@
+package io.waystation.management.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+
+import io.waystation.management.Body;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A parsed {@link Endpoint}.
+ *
+ * @param verb the HTTP method
+ * @param segments of the path; a variable is in braces
+ */
+record Route(String verb, List<String> segments, Endpoint endpoint, Method method) {
+    static final String BINARY = "application/octet-stream";
+
+    static Stream<Route> declaredBy(Class<?> type) {
+        return Stream.of(type.getDeclaredMethods())
+                .filter(method -> method.isAnnotationPresent(Endpoint.class))
+                .map(Route::of);
+    }
+
+    private static Route of(Method method) {
+        Endpoint endpoint = Objects.requireNonNull(method.getAnnotation(Endpoint.class));
+        String[] parts = endpoint.route().split(" ", 2);
+        return new Route(parts[0], split(parts[1]), endpoint, method);
+    }
+
+    static List<String> split(String path) {
+        return List.of(path.split("/"));
+    }
+
+    String path() {
+        return String.join("/", segments);
+    }
+
+    /** Identifies the requests that match. Literal segments sort before variables. */
+    String pattern() {
+        return path().replaceAll("\\{\\w+}", "{}") + " " + verb;
+    }
+
+    boolean matches(String requestVerb, List<String> path) {
+        return verb.equals(requestVerb)
+                && path.size() == segments.size()
+                && IntStream.range(0, path.size())
+                        .allMatch(
+                                i ->
+                                        segments.get(i).startsWith("{")
+                                                || segments.get(i).equals(path.get(i)));
+    }
+
+    List<String> variables() {
+        return segments.stream()
+                .filter(segment -> segment.startsWith("{"))
+                .map(segment -> segment.substring(1, segment.length() - 1))
+                .toList();
+    }
+
+    /** Returns the parameters that bind by name. */
+    List<Parameter> fields() {
+        return Stream.of(method.getParameters())
+                .skip(variables().size())
+                .filter(
+                        each ->
+                                !each.isAnnotationPresent(Body.class)
+                                        && each.getType() != OutputStream.class)
+                .toList();
+    }
+
+    Optional<Parameter> wholeBody() {
+        return Stream.of(method.getParameters())
+                .filter(each -> each.isAnnotationPresent(Body.class))
+                .findFirst();
+    }
+
+    boolean isUpload() {
+        return wholeBody().filter(body -> body.getType() == byte[].class).isPresent();
+    }
+
+    boolean isDownload() {
+        return List.of(method.getParameterTypes()).contains(OutputStream.class);
+    }
+
+    boolean isGet() {
+        return verb.equals("GET");
+    }
+
+    boolean hasFieldsInQuery() {
+        return isGet() || verb.equals("DELETE") || wholeBody().isPresent();
+    }
+
+    /** A method that has its own paging parameters is not paged again. */
+    boolean isPageable() {
+        return isGet()
+                && method.getReturnType() == List.class
+                && fields().stream().map(Parameter::getName).noneMatch(Page.PARAMETERS::contains);
+    }
+
+    /** Binds a request, calls the method on the target, and sends its result. */
+    void run(Object target, ApiRequest request, byte[] body, ApiResponse response)
+            throws IOException {
+        Object result = Reflection.invoke(method, target, arguments(request, body, response));
+        if (result instanceof Optional<?> optional) {
+            result =
+                    optional.orElseThrow(
+                            () ->
+                                    new ManagementException(
+                                            Reason.NOT_FOUND, request.path() + " does not exist"));
+        }
+        if (isPageable() && result instanceof List<?> all) {
+            Page.of(request.query()).send(all, response);
+        } else if (result != null) {
+            response.json(200, result);
+        } else if (!isDownload()) {
+            response.begin(204, Map.of());
+        }
+    }
+
+    private Object[] arguments(ApiRequest request, byte[] body, ApiResponse response)
+            throws IOException {
+        Binder binder = new Binder(endpoint.lenient() || isGet());
+        ObjectNode query = Json.MAPPER.createObjectNode();
+        request.query().forEach(query::put);
+        query.remove(Forwarder.PARAMETER);
+        List<@Nullable Object> arguments = new ArrayList<>();
+        Parameter[] parameters = method.getParameters();
+        for (String name : variables()) {
+            String text = split(request.path()).get(segments.indexOf("{" + name + "}"));
+            // The server rejects an encoded '/' or '%' in a path, so "-?name=..." is accepted too.
+            JsonNode value =
+                    text.equals("-") && query.has(name)
+                            ? query.remove(name)
+                            : TextNode.valueOf(text);
+            arguments.add(
+                    binder.convert(
+                            name, value, parameters[arguments.size()].getParameterizedType()));
+        }
+        JsonNode source = fieldSource(binder, query, body);
+        binder.checkUnknown(source, fields());
+        for (Parameter parameter :
+                List.of(parameters).subList(arguments.size(), parameters.length)) {
+            if (parameter.getType() == OutputStream.class) {
+                arguments.add(response.begin(200, Map.of("Content-Type", BINARY)));
+            } else if (parameter.isAnnotationPresent(Body.class)) {
+                arguments.add(
+                        isUpload()
+                                ? body
+                                : binder.convert(
+                                        "body",
+                                        Json.parseObject(body),
+                                        parameter.getParameterizedType()));
+            } else {
+                arguments.add(binder.field(source, parameter));
+            }
+        }
+        return arguments.toArray();
+    }
+
+    /** Arguments in the wrong place are an error: an overlooked filter could select everything. */
+    private JsonNode fieldSource(Binder binder, JsonNode query, byte[] body) {
+        if (binder.isLenient()) {
+            return hasFieldsInQuery() || fields().isEmpty() ? query : Json.parseObject(body);
+        }
+        JsonNode json =
+                wholeBody().isPresent() ? Json.MAPPER.createObjectNode() : Json.parseObject(body);
+        if (!(hasFieldsInQuery() ? json : query).isEmpty()) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "This request takes its arguments in the "
+                            + (hasFieldsInQuery() ? "query" : "JSON body"));
+        }
+        return hasFieldsInQuery() ? query : json;
+    }
+}

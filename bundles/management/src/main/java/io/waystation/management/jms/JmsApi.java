@@ -1,0 +1,141 @@
+package io.waystation.management.jms;
+
+import io.waystation.management.Body;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The HTTP routes for JMS. */
+public record JmsApi(JmsManagement jms) {
+
+    /** A kind of destination, as it is written in a path. */
+    enum Kinds {
+        QUEUES(DestinationKind.QUEUE),
+        TOPICS(DestinationKind.TOPIC);
+        private final DestinationKind kind;
+
+        Kinds(DestinationKind kind) {
+            this.kind = kind;
+        }
+    }
+
+    record DestinationSettings(
+            @Nullable Long messagesMax,
+            @Nullable Long bytesMax,
+            @Nullable Long deliveriesMax,
+            @Nullable Long redeliveryDelayMs,
+            @Nullable String rocketmqTopic) {
+        Map<String, Object> given() {
+            Map<String, Object> given = new HashMap<>();
+            given.compute("messagesMax", (_, _) -> messagesMax);
+            given.compute("bytesMax", (_, _) -> bytesMax);
+            given.compute("deliveriesMax", (_, _) -> deliveriesMax);
+            given.compute("redeliveryDelayMs", (_, _) -> redeliveryDelayMs);
+            given.compute("rocketmqTopic", (_, _) -> rocketmqTopic);
+            return given;
+        }
+    }
+
+    record Affected(long messages) {}
+
+    @Endpoint(
+            route = "GET /jms/{kinds}",
+            action = "SEE_JMS",
+            summary = "Lists the JMS queues or topics")
+    List<JmsDestination> list(Kinds kinds) {
+        return jms.destinations().stream().filter(each -> each.kind() == kinds.kind).toList();
+    }
+
+    @Endpoint(
+            route = "GET /jms/{kinds}/{name}",
+            action = "SEE_JMS",
+            summary = "Returns a destination")
+    JmsDestination get(Kinds kinds, String name) {
+        return jms.destination(kinds.kind, name);
+    }
+
+    @Endpoint(
+            route = "PUT /jms/{kinds}/{name}",
+            action = "PUT_JMS_DESTINATION",
+            summary = "Creates or configures a destination")
+    JmsDestination put(Kinds kinds, String name, @Body DestinationSettings settings) {
+        return jms.put(kinds.kind, name, settings.given());
+    }
+
+    @Endpoint(
+            route = "DELETE /jms/{kinds}/{name}",
+            action = "DELETE_JMS_DESTINATION",
+            summary = "Deletes a destination and its messages")
+    void delete(Kinds kinds, String name) {
+        jms.delete(kinds.kind, name);
+    }
+
+    @Endpoint(
+            route = "POST /jms/{kinds}/{name}/purge",
+            action = "PURGE_JMS_MESSAGES",
+            summary = "Deletes waiting messages")
+    Affected purge(Kinds kinds, String name, @Default("") String selector) {
+        return new Affected(jms.purge(kinds.kind, name, selector));
+    }
+
+    @Endpoint(
+            route = "GET /jms/queues/{name}/messages",
+            action = "SEE_MESSAGES",
+            summary = "Returns a page of a queue")
+    JmsMessage.Page browse(String name, @Default("") String selector, @Default("") String cursor) {
+        return jms.browse(name, selector, cursor);
+    }
+
+    @Endpoint(
+            route = "POST /jms/queues/{name}/move",
+            action = "MOVE_JMS_MESSAGES",
+            summary = "Moves messages to another queue")
+    Affected move(String name, String target, @Default("") String selector) {
+        return new Affected(jms.move(name, target, selector));
+    }
+
+    @Endpoint(
+            route = "POST /jms/queues/{name}/retry",
+            action = "MOVE_JMS_MESSAGES",
+            summary = "Returns dead letters to their origin")
+    Affected retry(String name, @Default("") String selector) {
+        return new Affected(jms.retry(name, selector));
+    }
+
+    @Endpoint(
+            route = "GET /jms/subscriptions",
+            action = "SEE_JMS",
+            summary = "Lists the subscriptions to JMS topics")
+    List<JmsSubscription> subscriptions() {
+        return jms.subscriptions();
+    }
+
+    @Endpoint(
+            route = "DELETE /jms/subscriptions/{name}",
+            action = "DELETE_JMS_SUBSCRIPTION",
+            summary = "Deletes the durable subscription with this id")
+    void unsubscribe(String name) {
+        jms.unsubscribe(name);
+    }
+
+    @Endpoint(
+            route = "GET /jms/transactions",
+            action = "SEE_JMS",
+            summary = "Lists the XA branches that are in doubt")
+    List<JmsTransaction> transactions() {
+        return jms.transactions();
+    }
+
+    @Endpoint(
+            route = "POST /jms/transactions/{name}/{decision}",
+            action = "RESOLVE_JMS_TRANSACTION",
+            summary = "Decides the XA branch with this xid heuristically, or forgets it")
+    void resolve(String name, JmsTransaction.Decision decision) {
+        jms.resolve(name, decision);
+    }
+}

@@ -1,0 +1,70 @@
+package io.waystation.management.messaging;
+
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.connect.ConsumerGroup;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** The HTTP routes for consumer groups. */
+public record ConsumerGroupsApi(ConsumerGroups groups) {
+
+    @Endpoint(route = "GET /groups", action = "SEE_GROUPS", summary = "Lists the consumer groups")
+    List<ConsumerGroup> list() {
+        return groups.list();
+    }
+
+    @Endpoint(
+            route = "GET /groups/{name}",
+            action = "SEE_GROUPS",
+            summary = "Lists a group's offset in each queue")
+    List<QueueProgress> progress(String name) {
+        return groups.progress(name);
+    }
+
+    @Endpoint(
+            route = "GET /groups/{name}/members",
+            action = "SEE_GROUPS",
+            summary = "Lists a group's connected consumers")
+    List<String> members(String name) {
+        return groups.members(name);
+    }
+
+    @Endpoint(route = "POST /groups", action = "CREATE_GROUP", summary = "Creates a consumer group")
+    void create(String name, @Default("16") int retriesMax) {
+        groups.create(name, retriesMax);
+    }
+
+    @Endpoint(
+            route = "DELETE /groups/{name}",
+            action = "DELETE_GROUP",
+            summary = "Deletes a consumer group and its offsets")
+    void delete(String name) {
+        groups.delete(name);
+    }
+
+    @Endpoint(
+            route = "GET /groups/{name}/reset",
+            action = "RESET_OFFSETS",
+            summary = "Previews an offset reset")
+    List<OffsetMove> previewReset(
+            String name, String topic, ResetTarget.Kind to, @Nullable Long timeMs) {
+        if ((to == ResetTarget.Kind.TIME) != (timeMs != null)) {
+            throw new ManagementException(
+                    Reason.INVALID, "The field \"timeMs\" must be given if and only if to=TIME");
+        }
+        return groups.previewReset(name, topic, new ResetTarget(to, timeMs == null ? 0 : timeMs));
+    }
+
+    @Endpoint(
+            route = "POST /groups/{name}/reset",
+            action = "RESET_OFFSETS",
+            summary = "Applies the moves that the preview returned")
+    void reset(String name, List<OffsetMove> moves) {
+        groups.reset(name, moves);
+    }
+}

@@ -1,0 +1,126 @@
+package io.waystation.management.messaging;
+
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
+import io.waystation.management.connect.Load;
+import io.waystation.management.connect.Topic;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** The HTTP routes for topics. */
+public record TopicsApi(Topics topics) {
+
+    @Endpoint(
+            route = "GET /topics",
+            action = "SEE_TOPICS",
+            summary = "Lists the topics; 'system' adds system, retry and dead-letter topics")
+    List<Topic> list(@Default("false") boolean system) {
+        return topics.list(system);
+    }
+
+    @Endpoint(route = "GET /topics/{name}", action = "SEE_TOPICS", summary = "Returns a topic")
+    Topic get(String name) {
+        return topics.find(name).orElseThrow(() -> ManagementException.notFound("topic", name));
+    }
+
+    @Endpoint(
+            route = "GET /topics/{name}/load",
+            action = "SEE_TOPICS",
+            summary = "Returns a topic's message count and rate")
+    Optional<Load> load(String name) {
+        return Optional.ofNullable(topics.loads(List.of(name)).get(name));
+    }
+
+    @Endpoint(
+            route = "POST /topics",
+            action = "CREATE_TOPIC",
+            summary = "Creates a topic in every broker group",
+            lenient = true)
+    Topic create(@Default("") String name, @Default("8") int queues) {
+        Topic topic = new Topic(name, queues, queues, true, true, false, false);
+        topics.create(topic);
+        return topic;
+    }
+
+    @Endpoint(
+            route = "POST /topics/{name}",
+            action = "CHANGE_TOPIC",
+            summary = "Changes a topic; omitted fields keep their values")
+    Topic change(
+            String name,
+            @Nullable Integer readQueues,
+            @Nullable Integer writeQueues,
+            @Nullable Boolean readable,
+            @Nullable Boolean writable,
+            @Nullable Boolean ordered) {
+        Topic seen = get(name);
+        Topic wanted =
+                new Topic(
+                        name,
+                        Objects.requireNonNullElse(readQueues, seen.readQueues()),
+                        Objects.requireNonNullElse(writeQueues, seen.writeQueues()),
+                        Objects.requireNonNullElse(readable, seen.readable()),
+                        Objects.requireNonNullElse(writable, seen.writable()),
+                        Objects.requireNonNullElse(ordered, seen.ordered()),
+                        seen.localFirst());
+        topics.change(seen, wanted);
+        return wanted;
+    }
+
+    @Endpoint(
+            route = "DELETE /topics/{name}",
+            action = "DELETE_TOPIC",
+            summary = "Deletes a topic and its messages",
+            lenient = true)
+    void delete(String name) {
+        topics.delete(name);
+    }
+
+    @Endpoint(
+            route = "POST /topics/{name}/local-first",
+            action = "CHANGE_LOCAL_FIRST",
+            summary = "Sets whether clients prefer their own zone for a topic",
+            lenient = true)
+    Topic localFirst(String name, boolean on) {
+        return topics.localFirst(name, on);
+    }
+
+    @Endpoint(
+            route = "GET /zone-traffic",
+            action = "SEE_TOPICS",
+            summary = "Returns the last hour's traffic of local-first topics by zone")
+    List<ZoneTraffic> zoneTraffic() {
+        return topics.zoneTraffic();
+    }
+
+    @Endpoint(
+            route = "GET /spread",
+            action = "SEE_TOPICS",
+            summary = "Previews assigning all topics to broker groups (default: all)")
+    List<TopicMove> previewSpreadAll(@Default("") Set<String> groups) {
+        return topics.previewSpread(groups);
+    }
+
+    @Endpoint(
+            route = "GET /topics/{name}/spread",
+            action = "SEE_TOPICS",
+            summary = "Previews assigning a topic to broker groups (default: all)")
+    List<TopicMove> previewSpread(String name, @Default("") Set<String> groups) {
+        return topics.previewSpread(name, groups);
+    }
+
+    @Endpoint(
+            route = "POST /topics/{name}/spread",
+            action = "CHANGE_TOPIC",
+            summary = "Assigns a topic to broker groups, and removes it elsewhere once consumed",
+            lenient = true)
+    List<TopicMove> spread(String name, @Default("") Set<String> groups) {
+        return topics.spread(name, groups);
+    }
+}

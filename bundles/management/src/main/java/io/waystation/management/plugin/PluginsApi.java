@@ -1,0 +1,64 @@
+package io.waystation.management.plugin;
+
+import io.waystation.management.Body;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
+
+import java.util.List;
+
+/** The HTTP routes for plugins, which are addressed by symbolic name. */
+public record PluginsApi(Plugins plugins) {
+
+    @Endpoint(route = "GET /plugins", action = "SEE_PLUGINS", summary = "Lists this node's plugins")
+    List<Plugin> list() {
+        return plugins.list();
+    }
+
+    @Endpoint(
+            route = "GET /plugin-panels",
+            action = "SEE_PLUGINS",
+            summary = "Returns the panels that plugins show in the console")
+    List<PluginPanel> panels() {
+        return plugins.panels();
+    }
+
+    @Endpoint(
+            route = "POST /plugins",
+            action = "INSTALL_PLUGIN",
+            summary = "Installs or replaces the plugin whose jar is the body")
+    PluginFile install(@Body byte[] jar, @Default("false") boolean preview) {
+        return preview ? plugins.previewInstall(jar) : plugins.install(jar);
+    }
+
+    @Endpoint(
+            route = "POST /plugins/{name}/start",
+            action = "START_PLUGIN",
+            summary = "Starts a plugin")
+    void start(String name) {
+        plugins.start(find(name));
+    }
+
+    @Endpoint(
+            route = "POST /plugins/{name}/stop",
+            action = "STOP_PLUGIN",
+            summary = "Stops a plugin until it or the node is started again")
+    void stop(String name) {
+        plugins.stop(find(name));
+    }
+
+    @Endpoint(
+            route = "DELETE /plugins/{name}",
+            action = "REMOVE_PLUGIN",
+            summary = "Deletes a plugin")
+    void remove(String name) {
+        plugins.remove(find(name));
+    }
+
+    private Plugin find(String name) {
+        return list().stream()
+                .filter(each -> each.symbolicName().equals(name))
+                .findFirst()
+                .orElseThrow(() -> ManagementException.notFound("plugin", name));
+    }
+}

@@ -1,0 +1,72 @@
+package io.waystation.management.setup;
+
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.Objects;
+
+/** The HTTP routes for the setup wizard's steps. */
+public record NodeSetupApi(NodeSetup setup) {
+
+    record SetupState(
+            String name,
+            String zone,
+            String address,
+            String strategy,
+            boolean standalone,
+            String failure) {}
+
+    record NewInvitation(String invitation) {}
+
+    @Endpoint(
+            route = "GET /node-setup",
+            action = "SET_UP_NODE",
+            summary = "Returns this node's setup, and why the last one was rolled back")
+    SetupState get() {
+        NodeChoice now = setup.now();
+        return new SetupState(
+                now.name(),
+                now.zone(),
+                now.address(),
+                now.strategy(),
+                setup.isAlone(),
+                setup.refusal());
+    }
+
+    @Endpoint(
+            route = "POST /node-setup",
+            action = "SET_UP_NODE",
+            summary = "Writes the settings for the next start and returns those that change")
+    Map<String, String> apply(
+            @Nullable String name,
+            @Nullable String zone,
+            @Nullable String address,
+            @Nullable String strategy,
+            @Default("") String invitation,
+            @Default("false") boolean preview) {
+        NodeChoice now = setup.now();
+        NodeChoice wanted =
+                new NodeChoice(
+                        Objects.requireNonNullElse(name, now.name()),
+                        Objects.requireNonNullElse(zone, now.zone()),
+                        Objects.requireNonNullElse(address, now.address()),
+                        Objects.requireNonNullElse(strategy, now.strategy()),
+                        invitation);
+        Map<String, String> changes = setup.preview(wanted);
+        if (!preview) {
+            setup.apply(wanted);
+        }
+        return changes;
+    }
+
+    @Endpoint(
+            route = "POST /invitations",
+            action = "INVITE_NODE",
+            summary = "Returns a join token, which contains the cluster secret")
+    NewInvitation invite() {
+        return new NewInvitation(setup.invite());
+    }
+}

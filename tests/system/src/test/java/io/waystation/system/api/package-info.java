@@ -1,0 +1,2 @@
+/** The HTTP API of real nodes. */
+package io.waystation.system.api;

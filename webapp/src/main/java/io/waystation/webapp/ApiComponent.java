@@ -1,0 +1,66 @@
+package io.waystation.webapp;
+
+import io.waystation.management.api.HttpApi;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Serves the API, metrics and health checks on a node without the console role. The port is
+ * optional: the node also starts if it cannot be opened.
+ */
+@Component(
+        service = {},
+        immediate = true,
+        configurationPid = "io.waystation.node",
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class ApiComponent {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiComponent.class);
+
+    /** Tells the local command line where the API is; the READY line lists only roles. */
+    private final Path urlFile;
+
+    private @Nullable HttpListener listener;
+
+    @Activate
+    public ApiComponent(
+            ConsoleComponent.Settings settings,
+            BundleContext context,
+            @Reference ServiceReference<HttpApi> api) {
+        urlFile = Path.of(settings.data_folder(), "api-url");
+        try {
+            Files.deleteIfExists(urlFile);
+            if (settings.api_enabled() && !List.of(settings.node_roles()).contains("console")) {
+                listener = new HttpListener(settings, false);
+                listener.start(context, api);
+                Files.writeString(urlFile, listener.url());
+                LOG.info("HTTP API at {}", listener.url());
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn(
+                    "The HTTP API, metrics and health checks are unavailable on this node: {}",
+                    e.getMessage());
+        }
+    }
+
+    @Deactivate
+    public void close() throws InterruptedException, IOException {
+        if (listener != null) {
+            listener.close();
+            Files.deleteIfExists(urlFile);
+        }
+    }
+}

@@ -1,0 +1,205 @@
+package io.waystation.webapp;
+
+import io.waystation.management.api.HttpApi;
+import io.waystation.webapp.ConsoleComponent.Settings;
+import io.waystation.webapp.tls.SelfSignedCertificate;
+import io.waystation.webapp.tls.ServerKey;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+import org.osgi.util.tracker.ServiceTracker;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/**
+ * An open port and the web server behind it, which starts in the background. Connections wait in
+ * the port's backlog until then. Thread-safe.
+ */
+final class HttpListener {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
+    private static final int BACKLOG = 128;
+    private static final long STOP_MS_MAX = 10_000;
+
+    /** How long the console waits for each other role; a long recovery must not hide it. */
+    private static final long ROLE_WAIT_MS_MAX = 15_000;
+
+    private final Settings settings;
+    private final boolean hasConsole;
+    private final ConsoleAddress address;
+    private final @Nullable ServerKey key;
+    private final ServerSocketChannel port;
+    private final String url;
+    private @Nullable Thread starter;
+    private @Nullable ConsoleServer server;
+    private boolean isStarting;
+    private boolean isClosed;
+
+    /**
+     * @throws IllegalStateException with a message for the operator
+     */
+    HttpListener(Settings settings, boolean hasConsole) {
+        this.settings = settings;
+        this.hasConsole = hasConsole;
+        address = ConsoleAddress.of(settings);
+        key = address.isSecure() ? key(settings, address) : null;
+        port =
+                hasConsole
+                        ? open("console.port", address.bind(), settings.console_port())
+                        : open("api.port", address.bind(), settings.api_port());
+        url = address.url(port.socket().getLocalPort());
+    }
+
+    private static ServerKey key(Settings settings, ConsoleAddress address) {
+        Path data = Path.of(settings.data_folder());
+        if (settings.console_tls_keystore().isEmpty()) {
+            return SelfSignedCertificate.in(
+                    data.resolve("console-tls"), settings.node_id(), address.hosts());
+        }
+        return ServerKey.read(
+                data.resolveSibling(settings.console_tls_keystore()),
+                data.resolveSibling(settings.console_tls_passwordFile()));
+    }
+
+    private static ServerSocketChannel open(String setting, InetAddress host, int number) {
+        InetSocketAddress address = new InetSocketAddress(host, number);
+        try {
+            ServerSocketChannel channel = ServerSocketChannel.open();
+            try {
+                channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+                return channel.bind(address, BACKLOG);
+            } catch (IOException | RuntimeException e) {
+                channel.close();
+                throw e;
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException(
+                    "%s %d on %s cannot be opened: %s"
+                            .formatted(setting, number, address.getHostString(), e.getMessage()),
+                    e);
+        }
+    }
+
+    String url() {
+        return url;
+    }
+
+    String note() {
+        return address.note(key);
+    }
+
+    /** Starts a console once the other roles run, and a bare API at its first connection. */
+    synchronized void start(BundleContext context, ServiceReference<HttpApi> api) {
+        starter = Thread.ofPlatform().daemon().name("console-start").start(() -> run(context, api));
+    }
+
+    private void run(BundleContext context, ServiceReference<HttpApi> api) {
+        try {
+            if (hasConsole) {
+                awaitRoles(context);
+            } else {
+                awaitConnection();
+            }
+            if (beginStart()) {
+                serve(
+                        Objects.requireNonNull(
+                                context.getService(api), "The management service is unavailable"));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (Exception e) {
+            LOG.error("Failed to start the web server", e);
+            closePort();
+        }
+    }
+
+    private void awaitRoles(BundleContext context)
+            throws InterruptedException, InvalidSyntaxException {
+        for (String role : settings.node_roles()) {
+            ServiceTracker<Object, Object> tracker =
+                    new ServiceTracker<>(
+                            context, context.createFilter("(waystation.role=" + role + ")"), null);
+            tracker.open();
+            Object unused = tracker.waitForService(ROLE_WAIT_MS_MAX);
+            tracker.close();
+        }
+    }
+
+    /** Also returns when interrupted. */
+    private void awaitConnection() throws IOException {
+        try (Selector selector = Selector.open()) {
+            port.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+            selector.select();
+        }
+        port.configureBlocking(true);
+    }
+
+    private void serve(HttpApi api) throws Exception {
+        api.management()
+                .certificateUntil(
+                        key == null
+                                ? 0
+                                : key.certificate().getNotAfter().toInstant().toEpochMilli());
+        ConsoleServer started =
+                ConsoleServer.start(port, api, key, settings.metrics_openToLoopback(), hasConsole);
+        if (!keep(started)) {
+            started.stop();
+        } else if (hasConsole) {
+            LOG.info("Console at {}", url);
+            if (api.management().needsSetUp()) {
+                LOG.info(
+                        "The console has no users yet; 'waystation setup-code' shows its setup"
+                                + " code");
+            }
+        }
+    }
+
+    private synchronized boolean beginStart() {
+        isStarting = !isClosed;
+        return isStarting;
+    }
+
+    private synchronized boolean keep(ConsoleServer started) {
+        server = started;
+        return !isClosed;
+    }
+
+    void close() throws InterruptedException {
+        ConsoleServer running;
+        Thread thread;
+        synchronized (this) {
+            isClosed = true;
+            running = server;
+            thread = starter;
+            // H2 and Vaadin do not survive an interrupt while they initialize.
+            if (thread != null && !isStarting) {
+                thread.interrupt();
+            }
+        }
+        if (running != null) {
+            running.stop();
+        } else if (thread != null) {
+            thread.join(STOP_MS_MAX);
+        }
+        closePort();
+    }
+
+    private void closePort() {
+        try {
+            port.close();
+        } catch (IOException e) {
+            LOG.warn("Failed to close the HTTP port: {}", e.toString());
+        }
+    }
+}
