@@ -51,7 +51,7 @@ final class PopProtocolTest {
 
     @Test
     void refusesWhatIsNoReceipt() {
-        for (String text : List.of("", "1 2 3", "1 2 3 4 0 b 6 7 8", "1 x 3 4 0 b 6 7")) {
+        for (String text : List.of("", "1 2 3", "1 2 3 4 0 b 6 7 8 9", "1 x 3 4 0 b 6 7")) {
             assertThrows(MessageFormatException.class, () -> PopCheck.decode(text), text);
         }
     }

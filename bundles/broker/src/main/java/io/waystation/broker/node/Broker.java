@@ -208,12 +208,13 @@ public final class Broker implements AutoCloseable {
                             engine,
                             executor,
                             home == null ? strategy -> ReplicaPorts.ALONE : home::ports);
+            port.vip().open();
             executor.execute(automaticTopics::look);
             routes.start(executor);
             timers.schedule(PULL_TICK_NS, this::tickPulls);
             timers.schedule(SLOW_TICK_NS, this::tickSlowly);
         } catch (RuntimeException e) {
-            port.server().close();
+            port.close();
             started.forEach(SerialExecutor::close);
             if (opened != null) {
                 opened.close();
@@ -313,7 +314,7 @@ public final class Broker implements AutoCloseable {
     public void close() {
         handOver.finish();
         isStopping = true;
-        port.server().stopAccepting();
+        port.stopAccepting();
         CountDownLatch stopped = new CountDownLatch(1);
         engine.stop(
                 () -> {
@@ -330,7 +331,7 @@ public final class Broker implements AutoCloseable {
         pops.close();
         forwarder.close();
         timers.close();
-        port.server().close();
+        port.close();
         routes.close();
         readers.close();
         executor.close();
@@ -399,6 +400,7 @@ public final class Broker implements AutoCloseable {
         sessions.expire();
         traffic.tick();
         clients.expire();
+        port.vip().open();
         timers.schedule(SLOW_TICK_NS, this::tickSlowly);
     }
 

@@ -20,7 +20,8 @@ import java.net.UnknownHostException;
  *
  * @param advertisedHost under which clients reach it
  */
-record BrokerPort(RemotingServer server, String advertisedHost, GroupTopology topology) {
+record BrokerPort(
+        RemotingServer server, VipPort vip, String advertisedHost, GroupTopology topology) {
     /** Above what flow control lets pulls queue, so that heartbeats and sends are still read. */
     private static final int WRITE_HIGH_BYTES = 16 << 20;
 
@@ -30,13 +31,17 @@ record BrokerPort(RemotingServer server, String advertisedHost, GroupTopology to
      * @throws WaystationException ({@code ERROR}) when it is taken
      */
     static BrokerPort open(BrokerOptions options, IoThreads threads, RequestHandler handler) {
+        VipPort.Listener listener =
+                address ->
+                        RemotingServer.start(
+                                address,
+                                threads,
+                                handler,
+                                new RemotingOptions().writeHighBytes(WRITE_HIGH_BYTES));
         try {
             return new BrokerPort(
-                    RemotingServer.start(
-                            options.bind(),
-                            threads,
-                            handler,
-                            new RemotingOptions().writeHighBytes(WRITE_HIGH_BYTES)),
+                    listener.start(options.bind()),
+                    new VipPort(options, listener),
                     options.advertisedHost(),
                     options.topology());
         } catch (IOException e) {
@@ -70,5 +75,15 @@ record BrokerPort(RemotingServer server, String advertisedHost, GroupTopology to
             throw new WaystationException(
                     Category.ERROR, "advertised.address " + advertisedHost + " has no address", e);
         }
+    }
+
+    void stopAccepting() {
+        vip.stopAccepting();
+        server.stopAccepting();
+    }
+
+    void close() {
+        vip.close();
+        server.close();
     }
 }

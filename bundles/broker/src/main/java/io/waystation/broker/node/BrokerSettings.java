@@ -74,4 +74,6 @@ public @interface BrokerSettings {
     String[] dr_witness();
 
     long dr_startupWaitMs();
+
+    boolean broker_vipChannel();
 }

@@ -164,6 +164,12 @@ final class GroupLayout {
         }
 
         @Override
+        public boolean servesVipChannel() {
+            // Until the upgrade is finalized, the ports of other nodes on this host are unknown.
+            return settings.broker_vipChannel() && features.isEnabled(FeatureLevel.V2);
+        }
+
+        @Override
         public boolean isReserved(int port) {
             NodeInfo self = topology.self();
             return Stream.concat(Stream.of(self), topology.current().nodes().values().stream())

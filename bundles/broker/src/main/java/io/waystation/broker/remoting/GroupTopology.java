@@ -23,4 +23,9 @@ public interface GroupTopology {
     default boolean isReserved(int port) {
         return false;
     }
+
+    /** Returns whether the replica may also listen on the VIP port, two below its own. */
+    default boolean servesVipChannel() {
+        return false;
+    }
 }

@@ -57,7 +57,8 @@ public final class PopCheck {
             from = at + 1;
         }
         parts.add(text.substring(from));
-        if (parts.size() != PARTS) {
+        // RocketMQ's proxy appends the message's position.
+        if (parts.size() != PARTS && parts.size() != PARTS + 1) {
             throw new MessageFormatException("a receipt of " + parts.size() + " parts");
         }
         return new PopCheck(parts);

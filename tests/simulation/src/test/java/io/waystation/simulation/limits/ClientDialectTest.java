@@ -235,6 +235,30 @@ final class ClientDialectTest {
         assertTrue(route(V4_9_8).contains("{\"0\":"), route(V4_9_8));
     }
 
+    @Test
+    void releasesTheLockOfARemovedQueue() {
+        broker.ok(createTopic("T", 2, 2));
+        broker.ok(onLock(RequestCode.LOCK_BATCH_MQ, "first"));
+        broker.ok(createTopic("T", 1, 1));
+        broker.ok(onLock(RequestCode.UNLOCK_BATCH_MQ, "first"));
+        broker.ok(createTopic("T", 2, 2));
+        assertTrue(
+                broker.ok(onLock(RequestCode.LOCK_BATCH_MQ, "second"))
+                        .body()
+                        .toString(StandardCharsets.UTF_8)
+                        .contains("broker-a"));
+    }
+
+    private static RemotingCommand onLock(int code, String client) {
+        String json =
+                """
+                {"consumerGroup":"g","clientId":"%s",
+                 "mqSet":[{"topic":"T","brokerName":"broker-a","queueId":1}]}
+                """;
+        return RemotingCommand.request(code)
+                .withBody(json.formatted(client).getBytes(StandardCharsets.UTF_8));
+    }
+
     private String route(int version) {
         RemotingCommand request =
                 RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).add("topic", "T");

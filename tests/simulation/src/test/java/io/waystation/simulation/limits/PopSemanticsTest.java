@@ -139,6 +139,13 @@ final class PopSemanticsTest {
     }
 
     @Test
+    void acceptsTheLongerReceiptsOfTheProxy() {
+        broker.ok(send("T", "a", ""));
+        RemotingCommand request = acknowledge(broker.ok(pop("g", "T", HOUR_MS)));
+        broker.ok(with(request, "extraInfo", request.requiredText("extraInfo") + " 4711"));
+    }
+
+    @Test
     void deletingATopicDeletesItsRetries() {
         broker.ok(send("T", "old", ""));
         broker.ok(pop("g", "T", 1));

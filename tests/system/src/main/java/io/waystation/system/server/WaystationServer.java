@@ -38,8 +38,11 @@ final class WaystationServer implements MessageServer {
     private final Path folder;
     private final ServerSettings settings;
     private @Nullable ServerProcess process;
-    private final int nameServerPort = Ports.freeRow(2);
-    private final int brokerPort = nameServerPort + 1;
+    private final int nameServerPort = Ports.freeRow(4);
+
+    /** Leaves room for the VIP port, two below. */
+    private final int brokerPort = nameServerPort + 3;
+
     private String group = "";
 
     WaystationServer(Path folder, ServerSettings settings) {

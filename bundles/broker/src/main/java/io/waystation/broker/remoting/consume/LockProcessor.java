@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 
 /** Answers orderly consumers who lock their queues. On I/O threads. */
 public final class LockProcessor {
@@ -40,7 +41,7 @@ public final class LockProcessor {
         if (session != null) {
             session.locked(context.clock().monotonicNs());
         }
-        Map<Long, MessageQueue> queues = known(body);
+        Map<Long, MessageQueue> queues = known(body, TopicSettings::readQueues);
         if (session != null && !sessions.serves(channel, request, body.consumerGroup())) {
             queues.keySet().forEach(queue -> session.keptOut().keepOut(channel, queue));
             context.engine()
@@ -61,11 +62,12 @@ public final class LockProcessor {
 
     public void unlock(RemotingChannel channel, RemotingCommand request) {
         LockBatchRequest body = decode(request);
+        // Consumers also release the queues that a resize has removed.
         context.engine()
                 .unlock(
                         body.consumerGroup(),
                         body.clientId(),
-                        names(known(body)),
+                        names(known(body, topic -> TopicSettings.QUEUES_MAX)),
                         Refusals.answer(channel, request));
     }
 
@@ -81,14 +83,15 @@ public final class LockProcessor {
     }
 
     /** The queues that are this group's, by their names in its log. */
-    private Map<Long, MessageQueue> known(LockBatchRequest body) {
+    private Map<Long, MessageQueue> known(
+            LockBatchRequest body, ToIntFunction<TopicSettings> queueCount) {
         Map<Long, MessageQueue> known = new LinkedHashMap<>();
         for (MessageQueue queue : body.queues()) {
             TopicSettings topic = context.view().topic(queue.topic());
             if (topic != null
                     && queue.brokerName().equals(context.group())
                     && queue.queueId() >= 0
-                    && queue.queueId() < topic.readQueues()) {
+                    && queue.queueId() < queueCount.applyAsInt(topic)) {
                 known.put(topic.queue(queue.queueId()), queue);
             }
         }

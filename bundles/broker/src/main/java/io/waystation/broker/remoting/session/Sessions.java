@@ -30,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Who is connected: members of producer and consumer groups, as their heartbeats say. Soft state,
@@ -436,11 +435,17 @@ public final class Sessions {
     /** A connection of some member of a producer group, in turn; null when none is there. */
     public @Nullable RemotingChannel producer(String group) {
         List<RemotingChannel> open =
-                Stream.concat(
-                                producers(group).stream().map(Member::channel),
-                                senders.getOrDefault(group, Set.of()).stream())
+                producers(group).stream()
+                        .map(Member::channel)
                         .filter(RemotingChannel::isOpen)
                         .toList();
+        if (open.isEmpty()) {
+            // Second choice: RocketMQ's proxy ignores checks on the connections that it sends on.
+            open =
+                    senders.getOrDefault(group, Set.of()).stream()
+                            .filter(RemotingChannel::isOpen)
+                            .toList();
+        }
         return open.isEmpty() ? null : open.get(Math.floorMod(turn.getAndIncrement(), open.size()));
     }
 

@@ -1,6 +1,7 @@
 package io.waystation.spi.settings.catalog;
 
 import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType.Flag;
 import io.waystation.spi.settings.ValueType.Groups;
 import io.waystation.spi.settings.ValueType.Name;
 import io.waystation.spi.settings.ValueType.Port;
@@ -26,6 +27,13 @@ final class BrokerGroupSettings {
                                     + " preferred master first: g1@n1+n2+n3. Use the same value on"
                                     + " every node. If empty, this node hosts the only replica of"
                                     + " broker.group."),
+                    Setting.node(
+                            "broker.vipChannel",
+                            new Flag(),
+                            true,
+                            "Whether each broker group also listens two ports below its own, where"
+                                + " RocketMQ's dashboard and clients up to 4.4 connect by default."
+                                + " A port that is in use is skipped."),
                     Setting.node(
                             "broker.port",
                             new Port(),
