@@ -136,8 +136,8 @@ final class BackupCommandTest extends ClientTest {
         assertTrue(preview.err().contains("To be replaced: " + data()), preview::err);
         assertSays(
                 1,
-                "a node that is alone",
-                run("backup", "restore", to, "--replace", "-D", "broker.strategy=sync"));
+                "ends at",
+                run("backup", "restore", to, "--replace", "--until", "2999-01-01T00:00:00Z"));
         assertSays(
                 1,
                 "set broker.group there",

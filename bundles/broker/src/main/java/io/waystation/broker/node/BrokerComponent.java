@@ -1,6 +1,8 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.broker.replica.scrub.ScrubTarget;
+import io.waystation.broker.replica.scrub.Scrubber;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.mastership.MastershipProvider;
@@ -33,6 +35,9 @@ import org.slf4j.event.Level;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Runs the brokers of a node that has the role, one for each group of which it has a replica: takes
@@ -50,8 +55,12 @@ public final class BrokerComponent {
     /** Of a node that waits for its first replica. */
     private static final String NO_GROUP = "none";
 
+    /** Leaves the disks to recovery and clients after a start. */
+    private static final long SCRUB_IDLE_MS = 60_000;
+
     private final NodeThreads threads = new NodeThreads();
     private final NodeGroups groups;
+    private final Scrubber scrubber;
     private final BundleContext context;
     private final ServiceRegistration<GroupBackups> backups;
     private final ServiceRegistration<SiteGroups> sites;
@@ -66,6 +75,7 @@ public final class BrokerComponent {
     @Activate
     public BrokerComponent(
             BrokerSettings settings,
+            ProtectionSettings protection,
             BundleContext context,
             @Reference GroupStoreProvider stores,
             @Reference RouteRegistry registry,
@@ -87,7 +97,7 @@ public final class BrokerComponent {
                                 (name, e) -> LOG.error("A task of {} failed", name, e),
                                 transport.features()),
                         threads,
-                        site(settings));
+                        site(settings, protection));
         try {
             GroupLayout layout = new GroupLayout(settings, topology, transport.features());
             groups = new NodeGroups(new HostedGroups(settings, layout), node, this::ready);
@@ -95,7 +105,20 @@ public final class BrokerComponent {
             threads.close();
             throw e;
         }
-        SiteGroups replicas = () -> groups.all().stream().map(HostedGroup::site).toList();
+        scrubber =
+                new Scrubber(
+                        new Scrubber.Options(
+                                TimeUnit.HOURS.toMillis(protection.scrub_intervalHours()),
+                                protection.scrub_bytesPerSecond(),
+                                SCRUB_IDLE_MS),
+                        this::scrubTargets,
+                        node.environment());
+        SiteGroups replicas =
+                () ->
+                        groups.all().stream()
+                                .map(HostedGroup::site)
+                                .filter(group -> node.site().links(group.name()))
+                                .toList();
         sites = context.registerService(SiteGroups.class, replicas, null);
         groups.onHealthChange(this::publishHealth);
         backups = context.registerService(GroupBackups.class, new HostedBackups(groups), null);
@@ -104,14 +127,22 @@ public final class BrokerComponent {
                         GroupQuarantines.class, new HostedQuarantines(groups), null);
     }
 
-    private static SiteSetup site(BrokerSettings settings) {
+    private List<ScrubTarget> scrubTargets() {
+        return groups.all().stream()
+                .flatMap(group -> Stream.ofNullable(group.broker()))
+                .map(broker -> broker.maintenance().scrubTarget())
+                .toList();
+    }
+
+    private static SiteSetup site(BrokerSettings settings, ProtectionSettings protection) {
         boolean hasPeer = settings.dr_nodes().length > 0;
         return new SiteSetup(
                 settings.dr_site(),
                 hasPeer ? settings.dr_primary() : settings.dr_site(),
                 hasPeer,
                 settings.dr_startupWaitMs(),
-                settings.dr_witness().length > 0);
+                settings.dr_witness().length > 0,
+                Set.copyOf(List.of(protection.dr_groups())));
     }
 
     /** Says that all groups have done their part: what the launcher waits for. */
@@ -170,6 +201,7 @@ public final class BrokerComponent {
 
     @Deactivate
     public void close() {
+        scrubber.close();
         sites.unregister();
         backups.unregister();
         quarantines.unregister();

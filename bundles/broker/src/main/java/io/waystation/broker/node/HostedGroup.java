@@ -1,6 +1,7 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.replica.RestoredStore;
 import io.waystation.broker.site.HostedSite;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -157,6 +158,7 @@ public final class HostedGroup implements AutoCloseable {
         Broker opened = new Broker(options, node);
         opened.whenRebuilt(() -> executor.execute(this::replace));
         site.opened(opened.replica());
+        RestoredStore.holdRetention(opened.replica().engine().trimHolds(), options.folder());
         opened.whenReady(() -> executor.execute(() -> ready(opened)));
         var unused =
                 opened.failure()

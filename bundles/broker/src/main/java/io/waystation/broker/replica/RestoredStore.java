@@ -1,6 +1,7 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.group.LogReplay;
+import io.waystation.broker.group.retention.TrimHolds;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -8,6 +9,7 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.replication.AdoptedLog;
+import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.spi.store.RestoreLog;
@@ -60,6 +62,19 @@ public final class RestoredStore {
                             + e
                             + "). Restore the backup again",
                     e);
+        }
+    }
+
+    /**
+     * Holds retention until a restored cluster has its configuration, which may keep messages
+     * longer than the node's defaults.
+     */
+    public static void holdRetention(TrimHolds holds, Path directory) {
+        Path pending = directory.resolve("../..").normalize().resolve(BackupSettings.PENDING);
+        if (Files.exists(pending)) {
+            holds.put(
+                    "a restore whose settings are not imported yet",
+                    (wanted, isDiskPressure) -> Files.exists(pending) ? 0 : wanted);
         }
     }
 

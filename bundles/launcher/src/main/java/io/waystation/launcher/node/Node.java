@@ -173,7 +173,7 @@ public final class Node {
         offer(made.context(), UnaryOperator.class, editor, "settings");
         Set<Role> roles = rolesToRun(made.installedRoles());
         Ports.check(settings, roles);
-        made.startRoles(START_LIMIT);
+        made.startRoles(PendingRestore.isReplayDue(home) ? Duration.ofDays(1) : START_LIMIT);
         made.startPlugins();
         Components components = new Components(made.context(), made::isOurs);
         Readiness readiness =

@@ -4,8 +4,12 @@ import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.host.NativeLibraries;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.RestoreLog;
 import io.waystation.store.lmdb.backup.Backup;
+import io.waystation.store.lmdb.backup.RestorePoint;
+import io.waystation.store.lmdb.env.Folders;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +34,7 @@ final class PendingRestore {
     private PendingRestore() {}
 
     static void carryOut(Home home, Settings settings) throws IOException {
+        new ClusterRestore(home).requireComplete();
         Path order = home.data().resolve("restore");
         if (!Files.exists(order)) {
             return;
@@ -51,11 +56,27 @@ final class PendingRestore {
     }
 
     private static void restore(Restore restore, Path folder) {
-        List<Backup> backups = StoredBackups.read(folder);
-        backups.forEach(restore::check);
-        for (Backup backup : backups) {
-            LOG.info("Restoring {} from {}", restore.target(backup), backup.folder());
-            restore.carryOut(backup, true);
-        }
+        List<Backup> backups = restore.select(StoredBackups.read(folder));
+        LOG.info("Restoring from {}", folder);
+        boolean unused =
+                StoredBackups.reportingErrors(
+                        () -> {
+                            NativeLibraries.chooseDirectory(restore.home().container());
+                            try {
+                                backups.forEach(Backup::verify);
+                                restore.run(
+                                        backups.stream().map(RestorePoint::endOf).toList(),
+                                        restore.defaultOffsetGap(),
+                                        null);
+                            } finally {
+                                NativeLibraries.cleanUp();
+                            }
+                            return true;
+                        });
+    }
+
+    /** Returns whether the broker has yet to replay a restored log, which can take hours. */
+    static boolean isReplayDue(Home home) {
+        return Folders.list(home.groups()).stream().map(RestoreLog::in).anyMatch(Files::exists);
     }
 }

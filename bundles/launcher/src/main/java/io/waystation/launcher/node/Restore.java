@@ -3,88 +3,175 @@ package io.waystation.launcher.node;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.BackupSettings;
 import io.waystation.store.lmdb.backup.Backup;
+import io.waystation.store.lmdb.backup.RestorePoint;
+import io.waystation.store.lmdb.env.Folders;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
-/**
- * Makes backups the data of a node that does not run.
- *
- * @param home of the node
- * @param settings of the node
- */
+/** Makes backups the data of a node that does not run. A refusal is a {@link StartException}. */
 public record Restore(Home home, Settings settings) {
-
-    private static final String STRATEGY = "single";
-
     /**
-     * Whether a backup can be restored to this node.
-     *
-     * @throws StartException when not, and why
+     * As after a site failover: more than the lost cluster is assumed to have written since the
+     * backup.
      */
-    public void check(Backup backup) {
-        String group = backup.origin().group().value();
-        String theirs = backup.origin().strategy();
-        String ours = settings.text("broker.strategy");
-        if (!theirs.equals(STRATEGY)) {
-            throw new StartException(
-                    "The backup of group "
-                            + group
-                            + " is of strategy "
-                            + theirs
-                            + ": so far only those of strategy single can be restored");
-        }
-        if (!ours.equals(STRATEGY) || ((String[]) settings.value("cluster.nodes")).length > 0) {
-            throw new StartException(
-                    "The node of "
-                            + home.root()
-                            + " belongs to a cluster, or has broker.strategy="
-                            + ours
-                            + ": a backup can be restored to a node that is alone, with strategy"
-                            + " single; a replica of a cluster is rebuilt from the others");
-        }
-        if (!settings.text("broker.group").equals(group)) {
-            throw new StartException(
-                    "The node of "
-                            + home.root()
-                            + " has the group "
-                            + settings.text("broker.group")
-                            + " ("
-                            + settings.source("broker.group")
-                            + "), and the backup is of "
-                            + group
-                            + ": set broker.group there");
-        }
+    private static final long CLUSTER_OFFSET_GAP = 1L << 44;
+
+    @FunctionalInterface
+    interface FileWork {
+        void run() throws IOException;
     }
 
+    /** Returns whether the node belongs to a cluster. */
+    public boolean isClustered() {
+        return ((String[]) settings.value("cluster.nodes")).length > 0;
+    }
+
+    /** Returns whether the node has never run. */
+    public boolean isNewNode() {
+        return Files.notExists(home.container()) && Files.notExists(home.groups());
+    }
+
+    /** Returns the offset gap that applies unless the operator chooses one. */
+    public long defaultOffsetGap() {
+        return isClustered() ? CLUSTER_OFFSET_GAP : 0;
+    }
+
+    /**
+     * Returns the backups of this node's groups, after checking that backups and settings name the
+     * same groups.
+     */
+    public List<Backup> select(List<Backup> backups) {
+        Map<String, Boolean> groups = configuredGroups();
+        Set<String> found = new TreeSet<>();
+        for (Backup backup : backups) {
+            String group = group(backup);
+            if (!found.add(group)) {
+                throw new StartException(
+                        "There are two backups of group " + group + ": name only one");
+            }
+            if (!groups.containsKey(group)) {
+                throw new StartException(
+                        "The node of %s has the groups %s, and the backup is of %s: set %s there"
+                                .formatted(
+                                        home.root(),
+                                        groups.keySet(),
+                                        group,
+                                        isClustered() ? "broker.groups" : "broker.group"));
+            }
+        }
+        Set<String> missing = new TreeSet<>(groups.keySet());
+        missing.addAll(storedGroups());
+        missing.removeAll(found);
+        if (isClustered() && !missing.isEmpty()) {
+            throw new StartException(
+                    "A cluster is restored as a whole, but there is no backup of %s. Name its directory too, or remove the group from broker.groups and from %s"
+                            .formatted(missing, home.groups()));
+        }
+        return backups.stream()
+                .filter(backup -> groups.getOrDefault(backup.origin().group().value(), false))
+                .toList();
+    }
+
+    /** Returns the groups in the settings, each with whether this node has a replica of it. */
+    private Map<String, Boolean> configuredGroups() {
+        Map<String, Boolean> groups = new TreeMap<>();
+        for (String entry : (String[]) settings.value("broker.groups")) {
+            String[] parts = entry.split("@", 2);
+            groups.put(
+                    parts[0],
+                    List.of(parts[1].split("\\+", -1)).contains(settings.text("node.id")));
+        }
+        return groups.isEmpty() ? Map.of(settings.text("broker.group"), true) : groups;
+    }
+
+    /** Names with a dot belong to other files, such as a removed replica. */
+    private List<String> storedGroups() {
+        return Folders.list(home.groups()).stream()
+                .filter(Files::isDirectory)
+                .map(path -> path.getFileName().toString())
+                .filter(name -> !name.contains("."))
+                .toList();
+    }
+
+    static String group(Backup backup) {
+        return backup.origin().group().value();
+    }
+
+    /** Returns the directory of a restored store. */
     public Path target(Backup backup) {
-        return home.groups().resolve(backup.origin().group().value());
+        return home.groups().resolve(group(backup));
     }
 
-    /** Whether there is something that a restore would delete. */
-    public boolean replaces(Backup backup) throws IOException {
-        Path target = target(backup);
-        if (!Files.exists(target)) {
-            return false;
-        }
-        try (Stream<Path> there = Files.list(target)) {
-            return there.findAny().isPresent();
-        }
+    /** Returns what a restore would delete. */
+    public List<Path> replaced(List<Backup> backups) {
+        return isClustered()
+                ? new ClusterRestore(home).replaced()
+                : backups.stream()
+                        .map(this::target)
+                        .filter(store -> !Folders.list(store).isEmpty())
+                        .toList();
+    }
+
+    /** Returns the part of a backup's configuration document that this node's cluster can hold. */
+    public Map<String, String> applicable(Map<String, String> configuration) {
+        Set<String> groups = configuredGroups().keySet();
+        Map<String, String> kept = new TreeMap<>(configuration);
+        kept.keySet()
+                .removeIf(
+                        key ->
+                                !isClustered()
+                                        || (key.startsWith("group.")
+                                                && !groups.contains(key.split("\\.", 3)[1])));
+        return kept;
     }
 
     /**
-     * Copies it, and then deletes what it replaces.
+     * Copies the backups, and then deletes what they replace.
      *
-     * @param replace whether there may be something
+     * @param saved imported at the next start; null leaves users and settings alone
      */
-    public void carryOut(Backup backup, boolean replace) {
-        StoredBackups.reportingErrors(
-                () -> {
-                    backup.restoreTo(target(backup), replace);
-                    return true;
-                });
+    public void run(List<RestorePoint> points, long offsetGap, @Nullable BackupSettings saved)
+            throws IOException {
+        if (isClustered()) {
+            new ClusterRestore(home)
+                    .run(
+                            points,
+                            offsetGap,
+                            () -> {
+                                markNew();
+                                stage(saved);
+                            });
+            return;
+        }
+        if (isNewNode()) {
+            markNew();
+        }
+        points.forEach(point -> point.restoreTo(target(point.backup()), true, offsetGap));
+        stage(saved);
+    }
+
+    /** Without the marker, the node would take restored data for that of an unfinalized upgrade. */
+    private void markNew() throws IOException {
+        DurableFiles.replace(home.data().resolve("new-node"), "");
+    }
+
+    private void stage(@Nullable BackupSettings saved) throws IOException {
+        Path file = home.data().resolve(BackupSettings.PENDING);
+        if (saved != null) {
+            new BackupSettings(saved.values(), applicable(saved.configuration()), "")
+                    .write(file, "");
+        }
     }
 }

@@ -1,13 +1,14 @@
 package io.waystation.launcher.node;
 
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.host.FileErrors;
 import io.waystation.spi.WaystationException;
 import io.waystation.store.lmdb.backup.Backup;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
 
 /** Reads backups without a running node; a damaged one is a {@link StartException}. Stateless. */
 public final class StoredBackups {
@@ -24,9 +25,18 @@ public final class StoredBackups {
         return reportingErrors(backup::verify);
     }
 
-    static <T> T reportingErrors(Supplier<T> work) {
+    /** Reads or writes backups. */
+    @FunctionalInterface
+    public interface Work<T> {
+        T get() throws IOException;
+    }
+
+    /** Turns the failures of some work into messages for the operator. */
+    public static <T> T reportingErrors(Work<T> work) {
         try {
             return work.get();
+        } catch (IOException e) {
+            throw new StartException(FileErrors.describe(e), e);
         } catch (WaystationException e) {
             throw new StartException(Objects.requireNonNullElse(e.getMessage(), e.toString()), e);
         }

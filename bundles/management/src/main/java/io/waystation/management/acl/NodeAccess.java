@@ -8,6 +8,7 @@ import io.waystation.management.state.SecretFile;
 import io.waystation.management.state.ValueFile;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;
+import io.waystation.spi.store.BackupSettings;
 import io.waystation.wire.Credentials;
 
 import org.osgi.framework.BundleContext;
@@ -19,6 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +51,7 @@ public final class NodeAccess implements ClientAccess {
 
     // Guarded by this:
     private Map<String, String> copied;
+
     private Supplier<KeyValues> original;
 
     /** Of the node; DS turns {@code _} into {@code .}. */
@@ -75,8 +78,11 @@ public final class NodeAccess implements ClientAccess {
     NodeAccess(Path data, boolean isAlone, Supplier<KeyValues> controller) {
         this.data = data;
         this.isAlone = isAlone;
-        copied = read(data.resolve(COPY));
+        copied = read(data);
         rules = use(copied);
+        if (isRestoring(data)) {
+            write(copied);
+        }
         original = isAlone ? () -> KeyValues.EMPTY : controller;
     }
 
@@ -106,6 +112,9 @@ public final class NodeAccess implements ClientAccess {
      * @throws ManagementException FAILED while no voter leads, and when it cannot be written
      */
     synchronized void refresh() {
+        if (isRestoring(data)) {
+            return;
+        }
         KeyValues shared = original.get();
         Map<String, String> now = StoredClientUsers.of(shared.values());
         // Before the first change a node that was alone is about to hand over what it had.
@@ -128,10 +137,20 @@ public final class NodeAccess implements ClientAccess {
         own.ifPresent(keys -> SecretFile.write(data.resolve(OWN_KEYS), keys.text()));
     }
 
+    /** The rules of a restored backup apply until the cluster has imported them. */
+    private static boolean isRestoring(Path data) {
+        return Files.exists(data.resolve(BackupSettings.PENDING));
+    }
+
     /** What cannot be read lets nobody in until the original has answered. */
-    private static Map<String, String> read(Path file) {
+    private static Map<String, String> read(Path data) {
+        boolean isRestored = isRestoring(data);
+        Path file = data.resolve(isRestored ? BackupSettings.PENDING : COPY);
         try {
-            Map<String, String> values = ValueFile.read(file);
+            Map<String, String> values =
+                    isRestored
+                            ? StoredClientUsers.of(BackupSettings.read(file, "").values())
+                            : ValueFile.read(file);
             AccessRules unused = StoredClientUsers.rules(values);
             return values;
         } catch (IOException | RuntimeException e) {

@@ -64,6 +64,11 @@ public final class Accounts {
                 .toList();
     }
 
+    /** Returns a shared value without the failed sign-ins that it holds if it is an account. */
+    public static String withoutLockout(String key, String value) {
+        return key.startsWith(KEY) ? Account.of(key, value).afterFailure(0, 0).text() : value;
+    }
+
     /** Names are small letters, whatever was typed. */
     static String name(String typed) {
         String name = typed.strip().toLowerCase(Locale.ROOT);

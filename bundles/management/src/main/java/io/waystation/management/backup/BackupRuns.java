@@ -4,10 +4,10 @@ import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.auth.ActionGuard;
-import io.waystation.management.auth.Session;
 import io.waystation.management.backup.BackupRun.Kind;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.LocalBroker;
+import io.waystation.management.transfer.SettingsBackup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -17,6 +17,7 @@ import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.GroupBackups;
 import io.waystation.spi.store.StoredBackup;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,9 +25,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
 /** Makes and checks backups, one after the other on a thread of its own. Any thread. */
 public final class BackupRuns implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRuns.class);
-    private static final int RUNS_MAX = 100;
+
     private static final long CLOSE_S_MAX = 10;
     private static final String ENDED = "_ENDED";
 
@@ -43,11 +44,12 @@ public final class BackupRuns implements AutoCloseable {
     private final ActionGuard gate;
     private final KeyValueCache shared;
     private final InstantSource clock;
-    private final Map<Long, BackupRun> runs = new LinkedHashMap<>();
+    private final BackupHistory history;
+    private final SettingsBackup settings;
     private final ExecutorService thread =
             Executors.newSingleThreadExecutor(
                     task -> Thread.ofPlatform().daemon().name("backups").unstarted(task));
-    private long lastId;
+
     private volatile boolean isClosed;
 
     /** What takes its time. */
@@ -55,18 +57,49 @@ public final class BackupRuns implements AutoCloseable {
         Result carryOut(BackupProgress progress);
     }
 
+    /** Who started a run and from where, for the audit log. */
+    record Requester(String who, String from) {}
+
     private record Result(BackupSummary backup, long messages) {}
 
     public BackupRuns(
-            LocalBroker broker, ActionGuard gate, KeyValueCache shared, InstantSource clock) {
+            LocalBroker broker,
+            ActionGuard gate,
+            KeyValueCache shared,
+            SettingsBackup settings,
+            Path data,
+            InstantSource clock) {
+        this.settings = settings;
+        this.history = new BackupHistory(data);
         this.broker = broker;
         this.gate = gate;
         this.shared = shared;
         this.clock = clock;
     }
 
-    synchronized List<BackupRun> list() {
-        return List.copyOf(runs.values());
+    List<BackupRun> list() {
+        return history.list();
+    }
+
+    boolean isBusy() {
+        return !list().stream().allMatch(BackupRun::isOver);
+    }
+
+    /** Waits until runs have ended, and returns why one failed. */
+    Optional<String> awaitFailure(List<BackupRun> begun) throws InterruptedException {
+        CountDownLatch ended = new CountDownLatch(1);
+        thread.execute(ended::countDown);
+        ended.await();
+        List<Long> ids = begun.stream().map(BackupRun::id).toList();
+        return list().stream()
+                .filter(run -> ids.contains(run.id()) && run.state() != BackupRun.State.DONE)
+                .map(BackupRun::failure)
+                .findFirst();
+    }
+
+    /** Raises the alarm for a failed backup. */
+    void raiseAlarm(List<GroupName> groups) {
+        groups.forEach(group -> LastBackups.ended(shared, group.value(), false, clock.millis()));
     }
 
     /**
@@ -89,23 +122,32 @@ public final class BackupRuns implements AutoCloseable {
      * @throws ManagementException INVALID when the folder holds something, FAILED when it cannot be
      *     made, CONFLICT while others are under way
      */
-    synchronized List<BackupRun> begin(List<GroupName> groups, Path folder, Session session) {
+    synchronized List<BackupRun> begin(
+            List<GroupName> groups, Path folder, @Nullable Path base, Requester requester) {
         refuseSecond();
-        GroupBackups service = service();
         makeFolders(groups, folder);
         return groups.stream()
                 .map(
-                        group -> {
-                            Path own = folder.resolve(group.value());
-                            return begin(
-                                    Kind.BACKUP,
-                                    group,
-                                    own,
-                                    session,
-                                    progress ->
-                                            new Result(service.backup(group, own, progress), 0));
-                        })
+                        group ->
+                                begin(
+                                        Kind.BACKUP,
+                                        group,
+                                        folder.resolve(group.value()),
+                                        requester,
+                                        progress -> backUp(group, folder, base, progress)))
                 .toList();
+    }
+
+    /** A group that is newer than the base gets a full backup. */
+    private Result backUp(
+            GroupName group, Path folder, @Nullable Path base, BackupProgress progress) {
+        Path target = folder.resolve(group.value());
+        BackupSummary summary =
+                base == null || Files.notExists(base.resolve(group.value()))
+                        ? service().backup(group, target, progress)
+                        : service().backup(group, target, base.resolve(group.value()), progress);
+        settings.addTo(folder);
+        return new Result(summary, 0);
     }
 
     /**
@@ -113,7 +155,7 @@ public final class BackupRuns implements AutoCloseable {
      *
      * @throws ManagementException CONFLICT while others are under way
      */
-    synchronized List<BackupRun> check(List<StoredBackup> backups, Session session) {
+    synchronized List<BackupRun> check(List<StoredBackup> backups, Requester requester) {
         refuseSecond();
         BackupArchive archive = archive();
         return backups.stream()
@@ -123,7 +165,7 @@ public final class BackupRuns implements AutoCloseable {
                                         Kind.CHECK,
                                         backup.origin().group(),
                                         backup.folder(),
-                                        session,
+                                        requester,
                                         progress ->
                                                 new Result(
                                                         backup.summary(),
@@ -138,8 +180,7 @@ public final class BackupRuns implements AutoCloseable {
      */
     public synchronized void restored(RestoreOrder order, String failure) {
         long nowMs = clock.millis();
-        BackupRun begun =
-                BackupRun.waiting(++lastId, Kind.RESTORE, order.group(), order.folder(), nowMs);
+        BackupRun begun = history.add(Kind.RESTORE, order.group(), order.folder(), nowMs);
         end(
                 failure.isEmpty()
                         ? begun.ended(new BackupSummary(order.position(), 0, 0), 0, nowMs)
@@ -149,7 +190,7 @@ public final class BackupRuns implements AutoCloseable {
     }
 
     private void refuseSecond() {
-        if (runs.values().stream().anyMatch(run -> !run.isOver())) {
+        if (isBusy()) {
             throw new ManagementException(Reason.CONFLICT, "Another backup is under way: wait");
         }
     }
@@ -173,19 +214,11 @@ public final class BackupRuns implements AutoCloseable {
         }
     }
 
-    private BackupRun begin(Kind kind, GroupName group, Path folder, Session session, Work work) {
-        BackupRun run =
-                BackupRun.waiting(++lastId, kind, group.value(), folder.toString(), clock.millis());
-        put(run);
-        thread.execute(() -> end(carryOut(run, work), session.who(), session.from()));
+    private BackupRun begin(
+            Kind kind, GroupName group, Path folder, Requester requester, Work work) {
+        BackupRun run = history.add(kind, group.value(), folder.toString(), clock.millis());
+        thread.execute(() -> end(carryOut(run, work), requester.who(), requester.from()));
         return run;
-    }
-
-    private synchronized void put(BackupRun run) {
-        runs.put(run.id(), run);
-        if (runs.size() > RUNS_MAX) {
-            runs.remove(runs.keySet().iterator().next());
-        }
     }
 
     private BackupRun carryOut(BackupRun begun, Work work) {
@@ -198,7 +231,7 @@ public final class BackupRuns implements AutoCloseable {
                                     throw new WaystationException(Category.ERROR, "the node stops");
                                 }
                                 run[0] = run[0].copied(bytes, total, clock.millis());
-                                put(run[0]);
+                                history.update(run[0]);
                             });
             return run[0].ended(result.backup(), result.messages(), clock.millis());
         } catch (WaystationException e) {
@@ -215,13 +248,17 @@ public final class BackupRuns implements AutoCloseable {
             removeIfEmpty(Path.of(ended.folder()));
         }
         String after = ended.folder() + " position=" + ended.position();
-        gate.record(
-                who,
-                from,
-                ended.kind() + ENDED,
-                new Change(ended.group(), "", after + " bytes=" + ended.bytesTotal()),
-                isGood ? ActionGuard.DONE : Reason.FAILED + ": " + ended.failure());
-        put(ended);
+        try {
+            gate.record(
+                    who,
+                    from,
+                    ended.kind() + ENDED,
+                    new Change(ended.group(), "", after + " bytes=" + ended.bytesTotal()),
+                    isGood ? ActionGuard.DONE : Reason.FAILED + ": " + ended.failure());
+        } finally {
+            history.update(ended);
+        }
+
         if (ended.kind() == Kind.BACKUP) {
             LastBackups.ended(shared, ended.group(), isGood, clock.millis());
         }
@@ -243,7 +280,7 @@ public final class BackupRuns implements AutoCloseable {
         thread.shutdown();
         try {
             if (!thread.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS)) {
-                LOG.warn("A backup still runs: it has no manifest, and is none");
+                LOG.warn("A backup is still running at shutdown; it is incomplete");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -33,7 +33,7 @@ public final class Backups {
     /** Instead of a group's name. */
     public static final String ALL = "all";
 
-    /** A replica of several is rebuilt from the others; what restores a backup would not know. */
+    /** The strategy of a standalone node. */
     public static final String STRATEGY = "single";
 
     private final ActionContext context;
@@ -54,7 +54,7 @@ public final class Backups {
         this.data = data;
     }
 
-    /** Those of this life of the node that were begun last, the oldest first. */
+    /** Returns the latest 500 runs on this node, oldest first. */
     public List<BackupRun> list() {
         return context.read(SEE_BACKUPS, runs::list);
     }
@@ -64,14 +64,30 @@ public final class Backups {
      * #list} tells how far it is. Each group gets a folder of its name.
      *
      * @param folder absolute, on this node; empty, or not there yet
+     * @param base an earlier backup of this node with which unchanged files are shared; empty for a
+     *     full backup
      * @throws ManagementException INVALID when it cannot be made, NOT_FOUND when there is no such
      *     group on this node, CONFLICT while another is under way
      */
-    public List<BackupRun> create(String group, String folder) {
+    public List<BackupRun> create(String group, String folder, String base) {
         return context.apply(
                 CREATE_BACKUP,
                 new Change(group, "", folder),
-                () -> runs.begin(groups(group), absolute(folder), session));
+                () ->
+                        runs.begin(
+                                groups(group),
+                                absolute(folder),
+                                base.isEmpty() ? null : existing(base),
+                                requester()));
+    }
+
+    private BackupRuns.Requester requester() {
+        return new BackupRuns.Requester(session.who(), session.from());
+    }
+
+    /** Returns the directory that holds the groups of a backup. */
+    private Path existing(String base) {
+        return found(base).getFirst().folder().resolve("..").normalize();
     }
 
     private static Path absolute(String folder) {
@@ -93,7 +109,9 @@ public final class Backups {
      */
     public List<BackupRun> check(String folder) {
         return context.apply(
-                CHECK_BACKUP, new Change(folder, "", ""), () -> runs.check(found(folder), session));
+                CHECK_BACKUP,
+                new Change(folder, "", ""),
+                () -> runs.check(found(folder), requester()));
     }
 
     private List<StoredBackup> found(String folder) {
@@ -179,18 +197,6 @@ public final class Backups {
         if (chosen.isEmpty()) {
             throw new ManagementException(
                     Reason.NOT_FOUND, "This node has no replica of a group " + wanted);
-        }
-        for (GroupName name : chosen) {
-            if (!STRATEGY.equals(strategies.get(name))) {
-                throw new ManagementException(
-                        Reason.INVALID,
-                        "Group "
-                                + name
-                                + " has strategy "
-                                + strategies.get(name)
-                                + ": so far only groups with strategy single can be backed up and"
-                                + " restored");
-            }
         }
         return chosen;
     }

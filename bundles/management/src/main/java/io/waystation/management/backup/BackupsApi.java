@@ -21,8 +21,9 @@ public record BackupsApi(Backups backups) {
             action = "CREATE_BACKUP",
             summary = "Starts a backup of one group or all groups into an empty directory",
             lenient = true)
-    List<BackupRun> create(@Default(Backups.ALL) String group, @Default("") String to) {
-        return backups.create(group, to);
+    List<BackupRun> create(
+            @Default(Backups.ALL) String group, @Default("") String to, @Default("") String base) {
+        return backups.create(group, to, base);
     }
 
     @Endpoint(

@@ -56,7 +56,7 @@ public final class LastBackups {
     public static Map<Cause, Long> find(KeyValues shared, List<BrokerGroup> groups, long nowMs) {
         long hoursMax = Setting.BACKUP_HOURS.numberIn(shared);
         Map<Cause, Long> found = new HashMap<>();
-        for (String group : names(groups)) {
+        for (String group : groups.stream().map(BrokerGroup::name).toList()) {
             Last last = Last.of(shared, group);
             if (last.failedMs() > last.doneMs()) {
                 found.put(new Cause(Kind.BACKUP_FAILED, group), 0L);
@@ -67,13 +67,5 @@ public final class LastBackups {
             }
         }
         return found;
-    }
-
-    /** Of those that can be backed up. */
-    private static List<String> names(List<BrokerGroup> groups) {
-        return groups.stream()
-                .filter(group -> group.strategy().equals(Backups.STRATEGY))
-                .map(BrokerGroup::name)
-                .toList();
     }
 }

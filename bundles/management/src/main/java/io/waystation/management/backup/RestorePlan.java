@@ -45,22 +45,18 @@ public record RestorePlan(
                 backup.summary().bytes(),
                 backup.summary().position(),
                 replacedBytes,
-                obstacle(backup, group, strategies, isAlone));
+                obstacle(group, strategies, isAlone));
     }
 
-    private static String obstacle(
-            StoredBackup backup, String group, Map<String, String> strategies, boolean isAlone) {
-        if (!isAlone || !Backups.STRATEGY.equals(backup.origin().strategy())) {
-            return "a backup is for a node that is alone, with strategy single: a replica of a"
-                    + " cluster is rebuilt from the others";
+    private static String obstacle(String group, Map<String, String> strategies, boolean isAlone) {
+        if (!isAlone) {
+            return "a cluster is restored with all nodes stopped: run 'waystation backup restore'"
+                    + " on each of them";
         }
         if (!strategies.containsKey(group)) {
             return "the backup is of group %s, and this node has %s"
                     .formatted(group, String.join(", ", strategies.keySet()));
         }
-        return Backups.STRATEGY.equals(strategies.get(group))
-                ? ""
-                : "group %s has strategy %s here: a backup is for strategy single"
-                        .formatted(group, strategies.get(group));
+        return "";
     }
 }

@@ -22,6 +22,11 @@ public enum Metric {
     GROUP_REPLICAS("Configured replicas.", "broker_group"),
     GROUP_IN_SYNC_REPLICAS("Replicas in the in-sync set.", "broker_group"),
     ELECTIONS_TOTAL("Terms that the group has begun.", "broker_group"),
+    DR_MIRRORING("1 if the mirror site follows the primary.", "broker_group"),
+    DR_EPOCH("Site epoch; grows with each switchover and failover.", "broker_group"),
+    DR_LAG_MESSAGES("Messages that the mirror site lacks.", "broker_group"),
+    DR_LAG_BYTES("Bytes that the mirror site lacks.", "broker_group"),
+    DR_LAG_SECONDS("Age of the oldest record that the mirror site lacks.", "broker_group"),
     CONSUMER_LAG_MESSAGES("Messages left to consume.", "consumer_group"),
     CONSUMER_GROUPS_UNMEASURED("Consumer groups beyond the limit of those whose lag is measured.");
 

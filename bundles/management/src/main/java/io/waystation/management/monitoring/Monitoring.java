@@ -5,6 +5,7 @@ import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.Replica;
 import io.waystation.management.connect.ReplicaFacts;
 import io.waystation.management.metrics.Series;
+import io.waystation.spi.site.DisasterRecovery;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * This node's metrics and readiness. Both come from the latest sample, so a request neither loads
@@ -39,6 +41,7 @@ public final class Monitoring {
     private final String node;
     private final BooleanSupplier areRolesRunning;
     private final InstantSource clock;
+    private volatile Supplier<List<DisasterRecovery.LinkState>> links = List::of;
     private volatile Sample latest = new Sample(0, List.of(), Map.of(), Map.of(), 0, List.of());
 
     /** Created by the first scrape: a node that nobody monitors does not load Micrometer. */
@@ -48,6 +51,11 @@ public final class Monitoring {
         this.node = node;
         this.areRolesRunning = areRolesRunning;
         this.clock = clock;
+    }
+
+    /** Adds the metrics of a DR link. The source must not block. */
+    public void watchLinks(Supplier<List<DisasterRecovery.LinkState>> source) {
+        links = source;
     }
 
     public void update(Sample sample) {
@@ -110,7 +118,21 @@ public final class Monitoring {
                                 replicas.stream()
                                         .filter(facts -> facts.node().equals(node))
                                         .forEach(facts -> addTraffic(values, group, facts)));
+        links.get().forEach(link -> addLink(values, link));
         return values;
+    }
+
+    private static void addLink(MetricValues values, DisasterRecovery.LinkState link) {
+        String group = link.group().value();
+        values.set(Metric.DR_MIRRORING, group, link.state().equals("mirroring") ? 1 : 0);
+        values.set(Metric.DR_EPOCH, group, link.epoch());
+        if (link.lag().bytes() >= 0) {
+            values.set(Metric.DR_LAG_MESSAGES, group, (double) link.lag().messages());
+            values.set(Metric.DR_LAG_BYTES, group, (double) link.lag().bytes());
+        }
+        if (link.lag().millis() >= 0) {
+            values.set(Metric.DR_LAG_SECONDS, group, link.lag().millis() / 1e3);
+        }
     }
 
     private void addGroup(MetricValues values, BrokerGroup group) {

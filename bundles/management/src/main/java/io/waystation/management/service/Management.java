@@ -33,6 +33,7 @@ import io.waystation.management.setup.FormerStandaloneGroup;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalBroker;
 import io.waystation.management.state.SecretFile;
+import io.waystation.management.transfer.SettingsBackup;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.console.ConsolePanel;
 import io.waystation.spi.transport.NodeTransport;
@@ -92,6 +93,8 @@ public final class Management {
         String[] cluster_nodes();
 
         String[] nameserver_list();
+
+        String backup_passphraseFile();
     }
 
     private final Settings settings;
@@ -101,6 +104,7 @@ public final class Management {
     private final ActionGuard gate;
     private final Cluster cluster;
     private final BackupRuns backups;
+    private final SettingsBackup settingsBackup;
     private final HistoryStore history;
     private final Sampler sampler;
     private final SecretFile setupCode;
@@ -134,7 +138,20 @@ public final class Management {
         gate = new ActionGuard(shared.audit(), accounts, sessions, clock);
         access.follow(shared.keyValues()::now);
         cluster = new Cluster(() -> nameServers(settings, context), access::own);
-        backups = new BackupRuns(new LocalBroker(context), gate, shared.keyValues(), clock);
+        settingsBackup =
+                new SettingsBackup(
+                        shared.keyValues(),
+                        Optional.of(controller).filter(_ -> settings.cluster_nodes().length > 0),
+                        data,
+                        settings.backup_passphraseFile());
+        backups =
+                new BackupRuns(
+                        new LocalBroker(context),
+                        gate,
+                        shared.keyValues(),
+                        settingsBackup,
+                        data,
+                        clock);
         RestoreOrder.lookBack(data, backups::restored);
         FormerStandaloneGroup.putAside(data, settings.cluster_nodes().length == 0);
         history = HistoryStore.open(data.resolve("management"));
@@ -210,6 +227,14 @@ public final class Management {
         if (!needsSetUp()) {
             boolean unused = setupCode.take();
         }
+    }
+
+    Operator.Parts parts() {
+        return parts;
+    }
+
+    SettingsBackup settingsBackup() {
+        return settingsBackup;
     }
 
     private void spreadMasters() {

@@ -70,7 +70,7 @@ public final class KeyValueCache {
      *
      * @throws ManagementException FAILED while no voter leads
      */
-    void refresh() {
+    public void refresh() {
         original.ifPresent(
                 cluster -> {
                     long reading = readings.incrementAndGet();

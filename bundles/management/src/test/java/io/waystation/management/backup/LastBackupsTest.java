@@ -20,8 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 final class LastBackupsTest {
-    private static final List<BrokerGroup> GROUPS =
-            List.of(group("g1", "single"), group("g2", "sync"));
+    private static final List<BrokerGroup> GROUPS = List.of(group("g1", "sync"));
     private static final Cause FAILED = new Cause(Kind.BACKUP_FAILED, "g1");
     private static final Cause OLD = new Cause(Kind.BACKUP_OLD, "g1");
 

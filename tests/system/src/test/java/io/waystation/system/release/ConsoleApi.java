@@ -16,19 +16,19 @@ import java.util.Map;
 import java.util.Properties;
 
 /** A node's HTTP API, used as the administrator of the test data. */
-final class ConsoleApi implements AutoCloseable {
+public final class ConsoleApi implements AutoCloseable {
 
     /** The name of both the console account and the client user. */
-    static final String USER = "fixture";
+    public static final String USER = "fixture";
 
-    static final String SECRET = "only-for-release-tests-7";
+    public static final String SECRET = "only-for-release-tests-7";
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final Path home;
     private final String root;
     private String token = "";
 
-    ConsoleApi(Path home) throws IOException {
+    public ConsoleApi(Path home) throws IOException {
         this.home = home;
         Properties settings = new Properties();
         try (InputStream in = Files.newInputStream(home.resolve("etc/waystation.properties"))) {
@@ -38,7 +38,7 @@ final class ConsoleApi implements AutoCloseable {
     }
 
     /** Creates the account and the client user. */
-    void createUsers() throws IOException, InterruptedException {
+    public void createUsers() throws IOException, InterruptedException {
         get("/openapi.json");
         String code = Files.readString(home.resolve("data/setup-code")).strip();
         token =
@@ -50,7 +50,7 @@ final class ConsoleApi implements AutoCloseable {
                 Map.of("accessKey", USER, "secretKey", SECRET, "administrator", true));
     }
 
-    JsonNode signIn() {
+    public JsonNode signIn() {
         JsonNode session =
                 Deployment.eventually()
                         .until(
@@ -60,16 +60,25 @@ final class ConsoleApi implements AutoCloseable {
         return session;
     }
 
-    JsonNode get(String path) {
+    public JsonNode get(String path) {
         return Deployment.eventually().until(() -> send(request(path)), response -> true);
     }
 
-    JsonNode post(String path, Map<String, ?> body) throws IOException, InterruptedException {
+    public JsonNode post(String path, Map<String, ?> body)
+            throws IOException, InterruptedException {
         return send(
                 request(path)
                         .POST(
                                 HttpRequest.BodyPublishers.ofString(
                                         ThreeNodes.JSON.writeValueAsString(body))));
+    }
+
+    /** Returns the node's Prometheus metrics. */
+    public String metrics() throws IOException, InterruptedException {
+        return http.send(
+                        HttpRequest.newBuilder(URI.create(root).resolve("/metrics")).build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 
     private HttpRequest.Builder request(String path) {

@@ -89,8 +89,10 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
         group.setHelperText(getTranslation("backups.groupHelp", Backups.ALL));
         group.setValue(Backups.ALL);
         TextField folder = folder("backups.folderHelp");
+        TextField base = new TextField(getTranslation("backups.base"));
+        base.setHelperText(getTranslation("backups.baseHelp"));
         new Form(this, getTranslation("button.create-backup"))
-                .with(group, folder)
+                .with(group, folder, base)
                 .open(
                         "button.create-backup",
                         () ->
@@ -98,7 +100,8 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
                                         .backups()
                                         .create(
                                                 group.getValue().strip(),
-                                                folder.getValue().strip()));
+                                                folder.getValue().strip(),
+                                                base.getValue().strip()));
     }
 
     private TextField folder(String help) {

@@ -14,7 +14,10 @@ import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.StoredBackups;
 import io.waystation.store.lmdb.backup.Backup;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,6 +36,7 @@ import java.util.concurrent.locks.LockSupport;
             BackupCommand.Create.class,
             BackupCommand.List.class,
             BackupCommand.Verify.class,
+            BackupCommand.NodeSettings.class,
             RestoreCommand.class
         })
 public final class BackupCommand extends CommandGroup {
@@ -76,13 +80,29 @@ public final class BackupCommand extends CommandGroup {
                         "An empty or new directory on the node; each group gets a subdirectory.")
         private Path to = Path.of("");
 
+        @Option(
+                names = "--base",
+                paramLabel = "DIR",
+                description =
+                        "An earlier backup of this node on the same file system; only changed files"
+                                + " are copied.")
+        private @Nullable Path base;
+
         private final Map<Long, Long> percentTold = new HashMap<>();
 
         @Override
         public void run(ApiClient client) {
             String folder = to.toAbsolutePath().normalize().toString();
             Set<Long> begun = new HashSet<>();
-            client.post(PATH, Map.of("group", group, "to", folder))
+            client.post(
+                            PATH,
+                            Map.of(
+                                    "group",
+                                    group,
+                                    "to",
+                                    folder,
+                                    "base",
+                                    base == null ? "" : base.toAbsolutePath().toString()))
                     .forEach(run -> begun.add(run.path("id").asLong()));
             ArrayNode ours = look(client, begun);
             while (!isOver(ours)) {
@@ -134,7 +154,9 @@ public final class BackupCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "list", description = "Lists the backups started since the node's last start.")
+    @Command(
+            name = "list",
+            description = "Lists the latest backups, verifications and restores of the node.")
     static final class List extends ConsoleCommand {
         @Override
         public void run(ApiClient client) {
@@ -158,13 +180,39 @@ public final class BackupCommand extends CommandGroup {
         @Option(names = "--json", description = "Prints JSON instead of a table.")
         private boolean json;
 
+        @Mixin private PassphraseOption passphrase = new PassphraseOption();
+
         @Override
         public Integer call() {
+            passphrase.verify(folder);
             Table table = BackupTable.empty();
             for (Backup backup : StoredBackups.read(folder)) {
                 BackupTable.add(table, backup, StoredBackups.verify(backup), backup.folder());
             }
             System.out.print(json ? table.json() : table.text());
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "node-settings",
+            description =
+                    "Prints the settings file of the node that took a backup, including its"
+                            + " secrets.")
+    static final class NodeSettings implements Callable<Integer> {
+        @Parameters(paramLabel = "DIR", description = "The backup directory.")
+        private Path directory = Path.of("");
+
+        @Mixin private PassphraseOption passphrase = new PassphraseOption();
+
+        @Override
+        public Integer call() {
+            System.out.print(
+                    passphrase
+                            .read(directory)
+                            .orElseThrow(
+                                    () -> new StartException(directory + " contains no settings"))
+                            .nodeSettings());
             return ExitCode.OK;
         }
     }

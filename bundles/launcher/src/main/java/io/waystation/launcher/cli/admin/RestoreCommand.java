@@ -13,8 +13,9 @@ import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.Restore;
 import io.waystation.launcher.node.StoredBackups;
-import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.BackupSettings;
 import io.waystation.store.lmdb.backup.Backup;
+import io.waystation.store.lmdb.backup.RestorePoint;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,49 +27,102 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 @Command(
         name = "restore",
         description = {
-            "Verifies a backup and restores it to a stopped node.",
-            "Later messages are lost, and their offsets are reused."
+            "Verifies a backup and replaces the data of a stopped node with it.",
+            "To restore a cluster, stop all nodes, run the same command on each, then start them."
         })
 final class RestoreCommand implements Callable<Integer> {
+    private static final long OFFSET_GAP_MAX = 1L << 50;
 
     @Parameters(
+            index = "0",
             paramLabel = "DIR",
-            description = "The backup directory, or one group's subdirectory.")
-    private Path folder = Path.of("");
+            description = "The backup directory, or one group's directory in it.")
+    private Path directory = Path.of("");
 
-    @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
+    @Option(
+            names = "--with",
+            paramLabel = "DIR",
+            description = "A backup of further groups, taken on another node. Repeatable.")
+    private List<Path> further = new ArrayList<>();
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description =
+                    "Restores the state at a time before the backup, such as"
+                            + " 2030-05-01T14:30:00+08:00.")
+    private @Nullable OffsetDateTime until;
+
+    @Option(
+            names = "--base",
+            paramLabel = "DIR",
+            description = "With --until: a backup from before that time. Repeatable.")
+    private List<Path> bases = new ArrayList<>();
+
+    @Option(
+            names = "--offset-gap",
+            paramLabel = "N",
+            description =
+                    "New offsets start this far beyond the backup; 0 reuses the offsets of lost"
+                            + " messages. Default: 2^44 in a cluster, 0 on a standalone node.")
+    private @Nullable Long offsetGap;
+
+    @Option(
+            names = "--settings",
+            negatable = true,
+            description =
+                    "Restores users and settings too. This is the default, except on a standalone"
+                            + " node that already has data.")
+    private @Nullable Boolean withSettings;
+
+    @Option(
+            names = "--dry-run",
+            description = "Verifies and shows the result without changing anything.")
     private boolean isDryRun;
 
-    @Option(names = "--replace", description = "Deletes the group's existing data.")
+    @Option(names = "--replace", description = "Deletes the node's existing data.")
     private boolean replace;
 
     @Option(names = "--json", description = "Prints JSON instead of a table.")
     private boolean json;
 
+    @Mixin private PassphraseOption passphrase = new PassphraseOption();
     @Mixin private SettingOptions settings = new SettingOptions();
-
     @Spec private @Nullable CommandSpec spec;
 
     @Override
     public Integer call() throws IOException {
-        Installation installation = Installation.find();
-        Home home = GlobalOptions.of(spec).home();
-        List<Backup> backups = StoredBackups.read(folder);
-        Restore restore = new Restore(home, Settings.load(home.settings(), settings.overrides()));
-        if (isDryRun) {
-            show(backups, restore);
-            return ExitCode.OK;
+        if (offsetGap != null && (offsetGap < 0 || offsetGap > OFFSET_GAP_MAX)) {
+            throw new StartException("--offset-gap must be between 0 and " + OFFSET_GAP_MAX);
         }
-        home.create(installation);
-        try (NodeLock unused =
+        if (until == null && !bases.isEmpty()) {
+            throw new StartException(
+                    "--base requires --until: every backup restores without its base");
+        }
+        Home home = GlobalOptions.of(spec).home();
+        Restore restore = new Restore(home, Settings.load(home.settings(), settings.overrides()));
+        List<Backup> backups =
+                restore.select(read(Stream.concat(Stream.of(directory), further.stream())));
+        if (isDryRun) {
+            return StoredBackups.reportingErrors(() -> run(restore, backups));
+        }
+        home.create(Installation.find());
+        try (NodeLock _ =
                 NodeLock.take(home)
                         .orElseThrow(
                                 () ->
@@ -76,43 +130,84 @@ final class RestoreCommand implements Callable<Integer> {
                                                 "A node is running in "
                                                         + home.root()
                                                         + ": stop it first"))) {
-            show(backups, restore);
-            markIfNew(home);
-            for (Backup backup : backups) {
-                restore.carryOut(backup, replace);
-                System.err.println("Restored " + restore.target(backup));
+            return StoredBackups.reportingErrors(() -> run(restore, backups));
+        }
+    }
+
+    private static List<Backup> read(Stream<Path> directories) {
+        return directories.flatMap(each -> StoredBackups.read(each).stream()).toList();
+    }
+
+    private int run(Restore restore, List<Backup> backups) throws IOException {
+        List<Path> replaced = restore.replaced(backups);
+        if (!replace && !isDryRun && !replaced.isEmpty()) {
+            throw new StartException(
+                    replaced.getFirst()
+                            + " holds data. Nothing was changed: use --replace to delete it, or"
+                            + " --dry-run to preview");
+        }
+        BackupSettings saved = savedSettings(restore);
+        Table table = BackupTable.empty();
+        List<RestorePoint> points = new ArrayList<>();
+        for (Backup backup : backups) {
+            BackupTable.add(table, backup, backup.verify(), restore.target(backup));
+            points.add(
+                    until == null
+                            ? RestorePoint.endOf(backup)
+                            : pointInTime(backup, until.toInstant()));
+        }
+        System.out.print(json ? table.json() : table.text());
+        replaced.forEach(path -> System.err.println("To be replaced: " + path));
+        if (!isDryRun) {
+            restore.run(
+                    points,
+                    Objects.requireNonNullElse(offsetGap, restore.defaultOffsetGap()),
+                    saved);
+            backups.forEach(backup -> System.err.println("Restored " + restore.target(backup)));
+            if (restore.isClustered()) {
+                System.err.println(
+                        "Run the same command on all other nodes before you start any of them.");
             }
         }
         return ExitCode.OK;
     }
 
-    /** Says what is restored to where, or throws why it cannot be. */
-    private void show(List<Backup> backups, Restore restore) throws IOException {
-        Table table = BackupTable.empty();
-        for (Backup backup : backups) {
-            restore.check(backup);
-            if (!replace && !isDryRun && restore.replaces(backup)) {
-                throw new StartException(
-                        restore.target(backup)
-                                + " holds data. Nothing was changed: use --replace to delete it, or"
-                                + " --dry-run to preview");
-            }
-            BackupTable.add(table, backup, StoredBackups.verify(backup), restore.target(backup));
-        }
-        System.out.print(json ? table.json() : table.text());
-        for (Backup backup : backups) {
-            if (restore.replaces(backup)) {
-                System.err.println("To be replaced: " + restore.target(backup));
-            }
-        }
+    private RestorePoint pointInTime(Backup backup, Instant time) {
+        Optional<Backup> base =
+                read(bases.stream()).stream()
+                        .filter(each -> each.origin().group().equals(backup.origin().group()))
+                        .findFirst();
+        base.ifPresent(Backup::verify);
+        RestorePoint point = RestorePoint.at(time, backup, base.orElse(null));
+        System.err.println(
+                "At "
+                        + time
+                        + " group "
+                        + backup.origin().group()
+                        + " was at position "
+                        + point.position());
+        return point;
     }
 
-    /**
-     * Without the marker, a new node would take restored data for that of an unfinalized upgrade.
-     */
-    private static void markIfNew(Home home) throws IOException {
-        if (Files.notExists(home.container()) && Files.notExists(home.groups())) {
-            DurableFiles.replace(home.data().resolve("new-node"), new byte[0]);
+    private @Nullable BackupSettings savedSettings(Restore restore) {
+        if (!Objects.requireNonNullElse(
+                withSettings, restore.isClustered() || restore.isNewNode())) {
+            return null;
         }
+        BackupSettings saved = passphrase.read(directory).orElse(null);
+        if (saved == null) {
+            String problem = directory + " contains no users and settings";
+            if (withSettings != null) {
+                throw new StartException(problem);
+            }
+            System.err.println(problem + "; only the groups are restored");
+            return null;
+        }
+        Map<String, String> omitted = new TreeMap<>(saved.configuration());
+        omitted.keySet().removeAll(restore.applicable(omitted).keySet());
+        if (!omitted.isEmpty()) {
+            System.err.println("Not applicable to this node, and not restored: " + omitted);
+        }
+        return saved;
     }
 }

@@ -4,6 +4,7 @@ import static io.waystation.spi.settings.catalog.Sizes.MIB;
 import static io.waystation.spi.settings.catalog.Sizes.TIB;
 
 import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType;
 import io.waystation.spi.settings.ValueType.Choice;
 import io.waystation.spi.settings.ValueType.Endpoints;
 import io.waystation.spi.settings.ValueType.FilePath;
@@ -32,6 +33,13 @@ final class DrSettings {
                             "",
                             "All nodes of both sites, each as site@host:port with its dr.port. If"
                                     + " empty, there is no link."),
+                    Setting.node(
+                            "dr.groups",
+                            new ValueType.Names(),
+                            "",
+                            "The broker groups that are mirrored; the same on all nodes of both"
+                                    + " sites. If empty, all are. Each site writes its other groups"
+                                    + " independently."),
                     Setting.node(
                             "dr.primary",
                             new OptionalName(),
@@ -73,12 +81,13 @@ final class DrSettings {
                                 + " it below broker.quarantine.bytesMax."),
                     Setting.node(
                             "dr.lag.action",
-                            new Choice(List.of("alarm", "refuse")),
+                            new Choice(List.of("alarm", "throttle", "refuse")),
                             "alarm",
                             "Behaviour of the primary when its mirror falls behind. alarm: writes"
                                 + " continue, and above half of dr.lag.bytesMax only an operator"
                                 + " can fail over. refuse: writes beyond the limit fail with a"
-                                + " retryable error."),
+                                + " retryable error. throttle: as refuse, but above half of the"
+                                + " limit writes are first delayed by up to a second."),
                     Setting.node(
                             "dr.bandwidth.bytesPerSecond",
                             new Whole(0, TIB),

@@ -24,6 +24,7 @@ public final class SettingsCatalog {
                     new Section("Replication", ReplicationSettings.ALL),
                     new Section("Retention", RetentionSettings.ALL),
                     new Section("Storage", StorageSettings.ALL),
+                    new Section("Backup and scrub", DataProtectionSettings.ALL),
                     new Section("Disaster recovery", DrSettings.ALL));
 
     private static final Map<String, Setting> NODE_SETTINGS =

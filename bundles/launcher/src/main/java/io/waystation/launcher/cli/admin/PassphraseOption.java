@@ -1,0 +1,49 @@
+package io.waystation.launcher.cli.admin;
+
+import io.waystation.launcher.node.StoredBackups;
+import io.waystation.spi.store.BackupSettings;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Option;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Opens the users and settings of a backup. */
+final class PassphraseOption {
+    @Option(
+            names = "--passphrase-file",
+            paramLabel = "FILE",
+            description =
+                    "File with the passphrase, if the backup was taken with backup.passphraseFile.")
+    private @Nullable Path file;
+
+    /** Checks a backup's settings, unless they are encrypted and no passphrase is given. */
+    void verify(Path directory) {
+        Path settings = directory.resolve(BackupSettings.IN_BACKUP);
+        if (file == null
+                && Files.isRegularFile(settings)
+                && StoredBackups.reportingErrors(() -> BackupSettings.hasPassphrase(settings))) {
+            System.err.println(
+                    settings + " is encrypted and was not verified: add --passphrase-file");
+        } else {
+            Optional<BackupSettings> unused = read(directory);
+        }
+    }
+
+    /** Returns nothing for a backup of a single group or of the first release. */
+    Optional<BackupSettings> read(Path directory) {
+        Path settings = directory.resolve(BackupSettings.IN_BACKUP);
+        if (!Files.isRegularFile(settings)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                StoredBackups.reportingErrors(
+                        () ->
+                                BackupSettings.read(
+                                        settings,
+                                        file == null ? "" : BackupSettings.readPassphrase(file))));
+    }
+}

@@ -1,0 +1,76 @@
+package io.waystation.launcher.node;
+
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.StartException;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.store.lmdb.backup.RestorePoint;
+import io.waystation.store.lmdb.env.Folders;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Replaces all groups and the controller state of a stopped cluster node. Once every node is
+ * restored from the same backups, they start as a new cluster with identical replicas.
+ */
+record ClusterRestore(Home home) {
+    /** What refers to the old cluster's logs, terms and id, in the data directory. */
+    private static final List<String> REPLACED =
+            List.of("groups", "controller", "topology", "cluster.properties", "cluster-nodes");
+
+    /** Returns what a restore would delete. */
+    List<Path> replaced() {
+        return REPLACED.stream().map(home.data()::resolve).filter(Files::exists).toList();
+    }
+
+    /**
+     * Copies the stores beside the old data, and then deletes that.
+     *
+     * @param beforeStart the last change; the node cannot start until it has succeeded
+     */
+    void run(List<RestorePoint> points, long offsetGap, Restore.FileWork beforeStart)
+            throws IOException {
+        Path staged = home.data().resolve("groups.restoring");
+        Folders.delete(staged);
+        Folders.make(staged);
+        try {
+            points.forEach(
+                    point ->
+                            point.restoreTo(
+                                    staged.resolve(Restore.group(point.backup())),
+                                    false,
+                                    offsetGap));
+        } catch (WaystationException e) {
+            Folders.delete(staged);
+            throw e;
+        }
+        DurableFiles.replace(marker(), "");
+        for (Path old : replaced()) {
+            if (Files.isDirectory(old)) {
+                Folders.delete(old);
+            } else {
+                Files.delete(old);
+            }
+        }
+        DurableFiles.move(staged, home.groups());
+        beforeStart.run();
+        DurableFiles.delete(marker());
+    }
+
+    /** Keeps a node from starting on a mixture of old and restored data. */
+    void requireComplete() {
+        if (Files.exists(marker())) {
+            throw new StartException(
+                    "A restore into "
+                            + home.root()
+                            + " was interrupted. Run 'waystation backup restore --replace' again");
+        }
+    }
+
+    private Path marker() {
+        return home.data().resolve("restore.incomplete");
+    }
+}

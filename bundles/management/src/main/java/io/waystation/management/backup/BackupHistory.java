@@ -1,0 +1,74 @@
+package io.waystation.management.backup;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.spi.file.DurableFiles;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** The latest runs of this node, stored in {@code data/backup-runs.json}. Thread-safe. */
+final class BackupHistory {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupHistory.class);
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final int RUNS_MAX = 500;
+
+    private final Path file;
+    private final NavigableMap<Long, BackupRun> runs = new TreeMap<>();
+
+    BackupHistory(Path data) {
+        file = data.resolve("backup-runs.json");
+        try {
+            if (Files.exists(file)) {
+                for (BackupRun run : JSON.readValue(file.toFile(), BackupRun[].class)) {
+                    runs.put(
+                            run.id(),
+                            run.isOver()
+                                    ? run
+                                    : run.failed(
+                                            "The node stopped before the run was complete",
+                                            run.startedMs() + run.durationMs()));
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot read {}; the list of backups starts empty: {}", file, e.getMessage());
+        }
+    }
+
+    /** Returns the runs, oldest first. */
+    synchronized List<BackupRun> list() {
+        return List.copyOf(runs.values());
+    }
+
+    synchronized BackupRun add(BackupRun.Kind kind, String group, String directory, long nowMs) {
+        BackupRun run =
+                BackupRun.waiting(
+                        runs.isEmpty() ? 1 : runs.lastKey() + 1, kind, group, directory, nowMs);
+        update(run);
+        return run;
+    }
+
+    /** Progress is kept in memory only. */
+    synchronized void update(BackupRun run) {
+        runs.put(run.id(), run);
+        if (runs.size() > RUNS_MAX) {
+            runs.pollFirstEntry();
+        }
+        if (run.state() != BackupRun.State.RUNNING) {
+            try {
+                DurableFiles.replace(file, JSON.writeValueAsBytes(runs.values()));
+            } catch (IOException e) {
+                LOG.warn("Cannot write {}: {}", file, e.toString());
+            }
+        }
+    }
+}

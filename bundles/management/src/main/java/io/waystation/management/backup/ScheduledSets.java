@@ -1,0 +1,78 @@
+package io.waystation.management.backup;
+
+import io.waystation.spi.file.DurableFiles;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The scheduled backups of one node: directories named {@code NODE-TIME}. Everything else beside
+ * them is left alone.
+ */
+record ScheduledSets(Path root, String node) {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+    private static final String VERIFIED = ".verified";
+
+    Path directory(Instant time) {
+        return root.resolve(node + "-" + TIME.format(time));
+    }
+
+    Instant timeOf(Path set) {
+        return TIME.parse(set.getFileName().toString().substring(node.length() + 1), Instant::from);
+    }
+
+    /** Returns the newest verified backup, ignoring those that a wrong clock has dated later. */
+    Optional<Path> latest(Instant now) throws IOException {
+        return newestFirst().stream()
+                .filter(set -> isVerified(set) && !timeOf(set).isAfter(now))
+                .findFirst();
+    }
+
+    /** Marks a backup as verified. Then deletes the older ones that are incomplete or too many. */
+    void complete(Path newest, int keep) throws IOException {
+        DurableFiles.replace(newest.resolve(VERIFIED), "");
+        int kept = 1;
+        for (Path set : newestFirst()) {
+            if (set.compareTo(newest) < 0 && (!isVerified(set) || ++kept > keep)) {
+                delete(set);
+            }
+        }
+    }
+
+    void delete(Path set) throws IOException {
+        if (!Files.exists(set)) {
+            return;
+        }
+        DurableFiles.delete(set.resolve(VERIFIED));
+        try (Stream<Path> paths = Files.walk(set)) {
+            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    private static boolean isVerified(Path set) {
+        return Files.exists(set.resolve(VERIFIED));
+    }
+
+    private List<Path> newestFirst() throws IOException {
+        String name = Pattern.quote(node) + "-[0-9]{8}T[0-9]{6}Z";
+        try (Stream<Path> all = Files.list(Files.createDirectories(root))) {
+            return all.filter(path -> path.getFileName().toString().matches(name))
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.waystation.management.service;
+
+import io.waystation.management.auth.ActionGuard;
+import io.waystation.management.backup.BackupSchedule;
+import io.waystation.management.state.Controller;
+import io.waystation.management.state.PeriodicRefresh;
+import io.waystation.management.transfer.SiteSettings;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SharedSettings;
+import io.waystation.spi.store.BackupSettings;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Runs scheduled backups, the import of restored settings and a DR link's settings exchange, with
+ * or without a console. On a node that needs none of them it starts nothing.
+ */
+@Component(
+        service = {},
+        immediate = true,
+        configurationPid = "io.waystation.node",
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class DataProtection {
+    private final Settings settings;
+    private final BundleContext context;
+    private final ServiceReference<Management> reference;
+    private final NodeTransport transport;
+    private final Path data;
+    private final PeriodicRefresh poller = new PeriodicRefresh("data-protection", this::poll);
+    private volatile @Nullable ServiceRegistration<SharedSettings> registration;
+
+    // Confined to the poller's thread:
+    private @Nullable Management management;
+    private @Nullable BackupSchedule schedule;
+
+    /** The node's settings; DS turns {@code _} into {@code .}. */
+    public @interface Settings {
+        String data_folder();
+
+        String[] cluster_nodes();
+
+        String[] dr_nodes();
+
+        String[] dr_groups();
+
+        String backup_directory();
+
+        int backup_intervalMinutes();
+
+        int backup_keep();
+    }
+
+    @Activate
+    public DataProtection(
+            Settings settings,
+            BundleContext context,
+            @Reference ServiceReference<Management> reference,
+            @Reference NodeTransport transport) {
+        this.settings = settings;
+        this.context = context;
+        this.reference = reference;
+        this.transport = transport;
+        data = Path.of(settings.data_folder());
+        if (isRestoring()
+                || settings.dr_nodes().length > 0
+                || !settings.backup_directory().isEmpty()) {
+            poller.start();
+        }
+    }
+
+    private boolean isRestoring() {
+        return Files.exists(data.resolve(BackupSettings.PENDING));
+    }
+
+    private void poll() {
+        if (management == null) {
+            management = context.getService(reference);
+            if (management == null) {
+                return;
+            }
+            start(management);
+        }
+        management.settingsBackup().importPending(transport.features().clusterId());
+        if (schedule != null && !isRestoring()) {
+            schedule.poll();
+        }
+    }
+
+    private void start(Management service) {
+        Operator.Parts parts = service.parts();
+        if (!settings.backup_directory().isEmpty()) {
+            schedule =
+                    new BackupSchedule(
+                            parts.backups(),
+                            data.resolveSibling(settings.backup_directory()),
+                            service.nodeId(),
+                            Duration.ofMinutes(settings.backup_intervalMinutes()),
+                            settings.backup_keep(),
+                            InstantSource.system());
+        }
+        if (settings.dr_nodes().length > 0) {
+            parts.monitoring().watchLinks(this::links);
+            SharedSettings shared =
+                    new SiteSettings(
+                            parts.shared(),
+                            Optional.of(new Controller(context))
+                                    .filter(_ -> settings.cluster_nodes().length > 0),
+                            group ->
+                                    settings.dr_groups().length == 0
+                                            || List.of(settings.dr_groups()).contains(group),
+                            change ->
+                                    parts.gate()
+                                            .record(
+                                                    SiteSettings.AUTHOR,
+                                                    "automatic",
+                                                    "FOLLOW_SITE",
+                                                    change,
+                                                    ActionGuard.DONE),
+                            InstantSource.system());
+            registration = context.registerService(SharedSettings.class, shared, null);
+        }
+    }
+
+    private List<DisasterRecovery.LinkState> links() {
+        ServiceReference<DisasterRecovery> found =
+                context.getServiceReference(DisasterRecovery.class);
+        DisasterRecovery link = found == null ? null : context.getService(found);
+        if (link == null) {
+            return List.of();
+        }
+        try {
+            return link.lastStatus();
+        } finally {
+            context.ungetService(found);
+        }
+    }
+
+    @Deactivate
+    public void close() {
+        poller.close();
+        ServiceRegistration<SharedSettings> registered = registration;
+        if (registered != null) {
+            registered.unregister();
+        }
+    }
+}

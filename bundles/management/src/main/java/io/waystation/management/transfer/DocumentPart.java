@@ -1,0 +1,46 @@
+package io.waystation.management.transfer;
+
+import io.waystation.controller.Configuration;
+import io.waystation.controller.ConfigurationDocument;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.state.Controller;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Some keys of the configuration document. Thread-safe; blocks. */
+record DocumentPart(Controller controller, Predicate<String> keys) {
+    /** Returns the values; nothing on a standalone node, which has no document. */
+    Optional<Map<String, String>> read() {
+        return controller.view().map(view -> select(view.state().configuration().values()));
+    }
+
+    /**
+     * Replaces the values.
+     *
+     * @throws ManagementException INVALID if the cluster rejects one, FAILED if it should be
+     *     retried
+     */
+    void replace(Map<String, String> wanted, String author) {
+        Configuration current = controller.document(ConfigurationDocument::read);
+        Map<String, Optional<String>> changes = new TreeMap<>();
+        Configuration.difference(select(current.values()), select(wanted))
+                .forEach((key, change) -> changes.put(key, Optional.ofNullable(change.after())));
+        if (!changes.isEmpty()
+                && controller.document(
+                                document -> document.change(current.revision(), author, changes))
+                        instanceof ConfigurationDocument.Outcome.Overtaken) {
+            throw new ManagementException(
+                    Reason.FAILED, "The configuration was changed concurrently");
+        }
+    }
+
+    Map<String, String> select(Map<String, String> all) {
+        Map<String, String> selected = new TreeMap<>(all);
+        selected.keySet().removeIf(keys.negate());
+        return selected;
+    }
+}

@@ -1,0 +1,156 @@
+package io.waystation.management.transfer;
+
+import io.waystation.controller.Configuration;
+import io.waystation.controller.KeyValues;
+import io.waystation.management.ManagementException;
+import io.waystation.management.state.Controller;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.BackupSettings;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Writes users and settings into a backup, and imports those of a restored one. Thread-safe;
+ * blocks.
+ */
+public final class SettingsBackup {
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsBackup.class);
+
+    /**
+     * These keys hold the id of the cluster that has imported a part: every restored node offers
+     * it.
+     */
+    private static final String VALUES_IMPORTED = "restored.values";
+
+    private static final String DOCUMENT_IMPORTED = "restored.configuration";
+
+    private final KeyValueCache store;
+    private final Optional<DocumentPart> document;
+    private final Path data;
+    private final String passphraseFile;
+    private String lastProblem = "";
+
+    /**
+     * Creates the service.
+     *
+     * @param controller empty on a standalone node
+     * @param passphraseFile relative to the node's home; may be empty
+     */
+    public SettingsBackup(
+            KeyValueCache store,
+            Optional<Controller> controller,
+            Path data,
+            String passphraseFile) {
+        this.store = store;
+        this.document =
+                controller.map(cluster -> new DocumentPart(cluster, SettingsBackup::isPortable));
+        this.data = data;
+        this.passphraseFile = passphraseFile;
+    }
+
+    /** A restored cluster may have other nodes. */
+    private static boolean isPortable(String key) {
+        return !key.startsWith("node.")
+                && !key.equals(Configuration.VOTERS)
+                && !key.endsWith("." + Configuration.MEMBERS);
+    }
+
+    /** Adds the settings to a backup directory unless it has them. */
+    public void addTo(Path directory) {
+        Path file = directory.resolve(BackupSettings.IN_BACKUP);
+        if (Files.exists(file)) {
+            return;
+        }
+        try {
+            store.refresh();
+            Map<String, String> values = new TreeMap<>();
+            for (SettingsSection section : SettingsSection.values()) {
+                values.putAll(section.select(store.now().values()));
+            }
+            byte[] node = Files.readAllBytes(data.resolveSibling("etc/waystation.properties"));
+            new BackupSettings(
+                            values,
+                            document.flatMap(DocumentPart::read).orElse(Map.of()),
+                            new String(node, StandardCharsets.UTF_8))
+                    .write(
+                            file,
+                            passphraseFile.isEmpty()
+                                    ? ""
+                                    : BackupSettings.readPassphrase(
+                                            data.resolveSibling(passphraseFile)));
+        } catch (IOException | ManagementException | WaystationException e) {
+            throw new WaystationException(
+                    Category.ERROR,
+                    "The messages are backed up, but users and settings are not: " + e,
+                    e);
+        }
+    }
+
+    /** Imports the settings that a restore has left, if any. Call it periodically. */
+    public synchronized void importPending(Optional<ClusterId> cluster) {
+        Path file = data.resolve(BackupSettings.PENDING);
+        if (Files.notExists(file)) {
+            return;
+        }
+        try {
+            BackupSettings restored = BackupSettings.read(file, "");
+            if (document.isEmpty()) {
+                store.change(shared -> changes(shared, restored));
+            } else if (cluster.isEmpty()
+                    || !importOnce(restored, document.get(), cluster.get().toString())) {
+                return;
+            }
+            DurableFiles.delete(file);
+            LOG.info("The users and settings of the backup are restored");
+        } catch (IOException | ManagementException | WaystationException e) {
+            if (!e.toString().equals(lastProblem)) {
+                LOG.warn(
+                        "Cannot import {} yet, and will retry; retention waits for it: {}",
+                        file,
+                        e.getMessage());
+            }
+            lastProblem = e.toString();
+        }
+    }
+
+    /** Returns true on the call after the import, when the brokers have the restored retention. */
+    private boolean importOnce(BackupSettings restored, DocumentPart part, String cluster) {
+        store.change(
+                shared -> {
+                    Map<String, String> changes = changes(shared, restored);
+                    changes.put(VALUES_IMPORTED, cluster);
+                    return cluster.equals(shared.values().get(VALUES_IMPORTED))
+                            ? Map.of()
+                            : changes;
+                });
+        if (cluster.equals(store.now().values().get(DOCUMENT_IMPORTED))) {
+            return true;
+        }
+        Map<String, String> merged = new TreeMap<>(part.read().orElse(Map.of()));
+        merged.putAll(restored.configuration());
+        part.replace(merged, "restore");
+        store.change(shared -> Map.of(DOCUMENT_IMPORTED, cluster));
+        return false;
+    }
+
+    private static Map<String, String> changes(KeyValues shared, BackupSettings restored) {
+        Map<String, String> changes = new TreeMap<>();
+        for (SettingsSection section : SettingsSection.values()) {
+            changes.putAll(section.changes(shared.values(), restored.values()));
+        }
+        return changes;
+    }
+}

@@ -1,0 +1,168 @@
+package io.waystation.management.transfer;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.management.Change;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.state.Controller;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.site.SharedSettings;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps users and settings equal at two linked sites: in each section, the later change wins.
+ * Thread-safe.
+ */
+public final class SiteSettings implements SharedSettings {
+    /** The user in the audit log and in the configuration's history. */
+    public static final String AUTHOR = "DR link";
+
+    private static final String DOCUMENT = "CONFIGURATION";
+    private static final Pattern RETENTION = Pattern.compile("group\\.([^.]+)\\.retention\\w+");
+
+    private final KeyValueCache store;
+    private final Optional<DocumentPart> document;
+    private final Consumer<Change> audit;
+    private final InstantSource clock;
+
+    /**
+     * Creates the service.
+     *
+     * @param controller empty on a standalone node
+     * @param isLinked whether the link mirrors the group with a name
+     */
+    public SiteSettings(
+            KeyValueCache store,
+            Optional<Controller> controller,
+            Predicate<String> isLinked,
+            Consumer<Change> audit,
+            InstantSource clock) {
+        this.store = store;
+        this.document =
+                controller.map(cluster -> new DocumentPart(cluster, key -> follows(key, isLinked)));
+        this.audit = audit;
+        this.clock = clock;
+    }
+
+    private static boolean follows(String key, Predicate<String> isLinked) {
+        Matcher retention = RETENTION.matcher(key);
+        return retention.matches() ? isLinked.test(retention.group(1)) : key.startsWith("zone.");
+    }
+
+    @Override
+    public List<SharedSettings.Section> export() {
+        try {
+            store.refresh();
+            KeyValues shared = store.now();
+            List<SharedSettings.Section> sections = new ArrayList<>();
+            for (SettingsSection section : SettingsSection.values()) {
+                sections.add(section(shared, section.name(), section.select(shared.values())));
+            }
+            document.flatMap(DocumentPart::read)
+                    .ifPresent(values -> sections.add(section(shared, DOCUMENT, values)));
+            return sections;
+        } catch (ManagementException e) {
+            throw forLink(e);
+        }
+    }
+
+    private static SharedSettings.Section section(
+            KeyValues shared, String name, Map<String, String> values) {
+        return new SharedSettings.Section(name, SectionStamp.read(shared, name).version(), values);
+    }
+
+    @Override
+    public synchronized void merge(List<SharedSettings.Section> remote, boolean isPrimary) {
+        try {
+            for (SettingsSection section : SettingsSection.values()) {
+                mergeValues(section, find(remote, section.name()), isPrimary);
+            }
+            document.ifPresent(
+                    part ->
+                            part.read()
+                                    .ifPresent(
+                                            own ->
+                                                    mergeDocument(
+                                                            part,
+                                                            own,
+                                                            find(remote, DOCUMENT),
+                                                            isPrimary)));
+        } catch (ManagementException e) {
+            throw forLink(e);
+        }
+    }
+
+    /** A section that the other site did not send has version -1. */
+    private static SharedSettings.Section find(List<SharedSettings.Section> sections, String name) {
+        return sections.stream()
+                .filter(section -> section.name().equals(name))
+                .findFirst()
+                .orElse(new SharedSettings.Section(name, -1, Map.of()));
+    }
+
+    private void mergeValues(
+            SettingsSection section, SharedSettings.Section remote, boolean isPrimary) {
+        Set<String> adopted = new TreeSet<>();
+        store.change(
+                shared -> {
+                    adopted.clear();
+                    SectionStamp stored = SectionStamp.read(shared, remote.name());
+                    SectionStamp own =
+                            stored.advance(
+                                    section.select(shared.values()),
+                                    isPrimary && remote.version() == 0,
+                                    clock.millis());
+                    if (remote.version() <= own.version()) {
+                        return own.equals(stored) ? Map.of() : own.toChange(remote.name());
+                    }
+                    Map<String, String> changes = section.changes(shared.values(), remote.values());
+                    adopted.addAll(changes.keySet());
+                    changes.putAll(
+                            SectionStamp.of(remote.version(), section.select(remote.values()))
+                                    .toChange(remote.name()));
+                    return changes;
+                });
+        if (!adopted.isEmpty()) {
+            audit.accept(new Change(remote.name(), "", String.join(", ", adopted)));
+        }
+    }
+
+    private void mergeDocument(
+            DocumentPart part,
+            Map<String, String> values,
+            SharedSettings.Section remote,
+            boolean isPrimary) {
+        SectionStamp stored = SectionStamp.read(store.now(), DOCUMENT);
+        SectionStamp own =
+                stored.advance(values, isPrimary && remote.version() == 0, clock.millis());
+        if (remote.version() > own.version()) {
+            part.replace(remote.values(), AUTHOR);
+            store.change(
+                    shared ->
+                            SectionStamp.of(remote.version(), part.select(remote.values()))
+                                    .toChange(DOCUMENT));
+        } else if (!own.equals(stored)) {
+            store.change(shared -> own.toChange(DOCUMENT));
+        }
+    }
+
+    private static WaystationException forLink(ManagementException cause) {
+        return new WaystationException(
+                cause.reason() == Reason.FAILED ? Category.RETRY : Category.ERROR,
+                String.valueOf(cause.getMessage()),
+                cause);
+    }
+}

@@ -1,0 +1,64 @@
+package io.waystation.management.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.spi.store.BackupSummary;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Retention of scheduled backups, and the stored list of runs. */
+final class ScheduledSetsTest {
+    @TempDir Path root;
+
+    @Test
+    void keepsTheNewestVerifiedBackupsAndWhateverIsNotItsOwn() throws IOException {
+        ScheduledSets sets = new ScheduledSets(root, "n1");
+        Path foreign = create(new ScheduledSets(root, "n1-b"), 1);
+        Path manual = Files.createDirectory(root.resolve("n1-before-upgrade"));
+        sets.complete(create(sets, 1), 2);
+        Path second = create(sets, 2);
+        sets.complete(second, 2);
+        create(sets, 3);
+        assertEquals(Optional.of(second), sets.latest(Instant.ofEpochSecond(3)));
+
+        Path fourth = create(sets, 4);
+        sets.complete(fourth, 2);
+        try (Stream<Path> left = Files.list(root)) {
+            assertEquals(Set.of(foreign, manual, second, fourth), Set.copyOf(left.toList()));
+        }
+        assertEquals(
+                Optional.of(second),
+                sets.latest(Instant.ofEpochSecond(3)),
+                "after the clock was set back");
+    }
+
+    @Test
+    void theListSurvivesARestartAndShowsAnInterruptedRunAsFailed() {
+        BackupHistory before = new BackupHistory(root);
+        BackupRun done =
+                before.add(BackupRun.Kind.BACKUP, "g1", "/backups/一", 5)
+                        .ended(new BackupSummary(7, 2, 9), 0, 6);
+        before.update(done);
+        before.add(BackupRun.Kind.CHECK, "g1", "/backups/一", 8);
+
+        BackupHistory after = new BackupHistory(root);
+        assertEquals(done, after.list().getFirst());
+        assertEquals(BackupRun.State.FAILED, after.list().getLast().state());
+        assertEquals(3, after.add(BackupRun.Kind.BACKUP, "g1", "/next", 9).id());
+    }
+
+    private static Path create(ScheduledSets sets, int second) throws IOException {
+        Path set = sets.directory(Instant.ofEpochSecond(second));
+        Files.createDirectories(set.resolve("g1"));
+        return set;
+    }
+}

@@ -1,0 +1,148 @@
+package io.waystation.management.transfer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.management.Change;
+import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.state.H2Database;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.store.BackupSettings;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Users and settings between two standalone sites, and through a backup. */
+final class SettingsTransferTest {
+    private static final String ADMIN = "ADMINISTRATOR hash 0 0 1";
+
+    private final List<Change> audited = new ArrayList<>();
+    private final Site a;
+    private final Site b;
+    private long nowMs = 1_000;
+
+    SettingsTransferTest(@TempDir Path homeA, @TempDir Path homeB) {
+        a = new Site(homeA.resolve("data"));
+        b = new Site(homeB.resolve("data"));
+    }
+
+    private final class Site {
+        final Path data;
+        final H2Database database;
+        final KeyValueCache store;
+        final SiteSettings link;
+
+        Site(Path data) {
+            this.data = data;
+            database = ConsoleSynchronizer.openDatabase(data);
+            store = new KeyValueCache(database, Optional.empty());
+            link =
+                    new SiteSettings(
+                            store,
+                            Optional.empty(),
+                            group -> true,
+                            audited::add,
+                            () -> Instant.ofEpochMilli(nowMs++));
+        }
+
+        void put(String key, String value) {
+            store.change(seen -> Map.of(key, value));
+        }
+
+        String get(String key) {
+            return store.now().values().getOrDefault(key, "");
+        }
+    }
+
+    @AfterEach
+    void close() {
+        a.database.close();
+        b.database.close();
+    }
+
+    @Test
+    void thePrimaryWinsTheFirstExchangeAndLaterChangesFollowBothWays() {
+        a.put("client-user.shop", "secret");
+        a.put("certificate.a1", "local");
+        b.put("client-user.stray", "secret");
+        exchange(a);
+        assertEquals(
+                List.of("secret", "", ""),
+                List.of(
+                        b.get("client-user.shop"),
+                        b.get("client-user.stray"),
+                        b.get("certificate.a1")));
+
+        b.put("client-user.shop", "");
+        a.put("setting.LAG_MIB", "5");
+        exchange(a);
+        assertEquals(
+                List.of("", "5"), List.of(a.get("client-user.shop"), b.get("setting.LAG_MIB")));
+        assertEquals(3, audited.size());
+        assertFalse(audited.toString().contains("secret"));
+
+        KeyValues settled = a.store.now();
+        exchange(b);
+        assertEquals(settled, a.store.now());
+    }
+
+    @Test
+    void aRebuiltSiteDoesNotOverwriteTheOtherEvenAsPrimary() {
+        a.put("access-control", "on");
+        a.link.merge(b.link.export(), true);
+        b.link.merge(List.of(), true);
+        exchange(b);
+        assertEquals(
+                List.of("on", "on"), List.of(a.get("access-control"), b.get("access-control")));
+    }
+
+    @Test
+    void aLockoutNeitherFollowsNorIsLifted() {
+        a.put("account.ann", ADMIN);
+        exchange(a);
+        b.put("account.ann", "ADMINISTRATOR hash 5 99 1");
+        a.put("account.bob", ADMIN);
+        exchange(a);
+        assertEquals(
+                List.of(ADMIN, ADMIN, "ADMINISTRATOR hash 5 99 1"),
+                List.of(a.get("account.ann"), b.get("account.bob"), b.get("account.ann")));
+    }
+
+    @Test
+    void aBackupNeedsItsPassphraseAndReplacesTheUsers() throws IOException {
+        Path etc = Files.createDirectory(a.data.resolveSibling("etc"));
+        Files.writeString(etc.resolve("waystation.properties"), "node.id = a1\n");
+        Files.writeString(etc.resolve("passphrase"), "\uFEFF口令 one\r\n");
+        a.put("account.ann", ADMIN);
+        b.put("account.bob", ADMIN);
+        new SettingsBackup(a.store, Optional.empty(), a.data, "etc/passphrase").addTo(etc);
+
+        Path file = etc.resolve(BackupSettings.IN_BACKUP);
+        assertThrows(WaystationException.class, () -> BackupSettings.read(file, "wrong"));
+        Path pending = b.data.resolve(BackupSettings.PENDING);
+        BackupSettings.read(file, "口令 one").write(pending, "");
+        new SettingsBackup(b.store, Optional.empty(), b.data, "").importPending(Optional.empty());
+        assertEquals(Map.of("account.ann", ADMIN), b.store.now().values());
+        assertFalse(Files.exists(pending));
+    }
+
+    private void exchange(Site primary) {
+        for (int round = 0; round < 2; round++) {
+            b.link.merge(a.link.export(), primary == b);
+            a.link.merge(b.link.export(), primary == a);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.waystation.spi.settings.catalog;
+
+import static io.waystation.spi.settings.catalog.Sizes.MIB;
+import static io.waystation.spi.settings.catalog.Sizes.TIB;
+
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.ValueType.FilePath;
+import io.waystation.spi.settings.ValueType.Whole;
+
+import java.util.List;
+
+/** Scheduled backups and the scrub. */
+final class DataProtectionSettings {
+    static final List<Setting> ALL =
+            List.of(
+                    Setting.node(
+                            "backup.directory",
+                            new FilePath(),
+                            "",
+                            "Directory for scheduled backups of this node's broker groups, absolute"
+                                    + " or relative to the node's home. It should be on another"
+                                    + " machine's storage. If empty, no backups are scheduled."),
+                    Setting.node(
+                            "backup.intervalMinutes",
+                            new Whole(1, 525_600),
+                            1_440,
+                            "Time between the starts of two scheduled backups."),
+                    Setting.node(
+                            "backup.keep",
+                            new Whole(1, 10_000),
+                            7,
+                            "Number of scheduled backups to keep. Older ones are deleted after a"
+                                    + " new one has been verified."),
+                    Setting.node(
+                            "backup.passphraseFile",
+                            new FilePath(),
+                            "",
+                            "File whose first line encrypts the users and settings in backups,"
+                                + " relative to the node's home. If empty, only file permissions"
+                                + " protect them. Messages are never encrypted."),
+                    Setting.node(
+                            "scrub.intervalHours",
+                            new Whole(0, 8_760),
+                            168,
+                            "Time between two checksum passes over each replica on this node. 0"
+                                    + " disables the scrub."),
+                    Setting.node(
+                            "scrub.bytesPerSecond",
+                            new Whole(MIB, TIB),
+                            8 * MIB,
+                            "Maximum rate at which the scrub reads on this node."));
+
+    private DataProtectionSettings() {}
+}

@@ -1,0 +1,182 @@
+package io.waystation.spi.store;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FormatVersion;
+import io.waystation.spi.file.DurableFiles;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Collectors;
+
+import javax.crypto.Cipher;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * The users and settings in a backup. They contain secrets. Immutable.
+ *
+ * <p>The file starts with a version (int8, 1), whether it has a passphrase (int8), a salt (16
+ * bytes) and a nonce (12 bytes). A properties text follows, in AES-GCM under a PBKDF2 key. Without
+ * a passphrase the key is public, and only protects against damage.
+ *
+ * @param values accounts, API tokens, client users and console settings
+ * @param configuration the configuration document, without the keys that name nodes
+ * @param nodeSettings the text of the node's settings file
+ */
+public record BackupSettings(
+        Map<String, String> values, Map<String, String> configuration, String nodeSettings) {
+    /** The file's name in a backup directory. */
+    public static final String IN_BACKUP = "settings.bin";
+
+    /**
+     * The file's name in the data directory of a restored node, until the cluster has imported it.
+     */
+    public static final String PENDING = "restored-settings";
+
+    private static final byte VERSION = 1;
+    private static final int SALT_AT = 2;
+    private static final int NONCE_AT = 18;
+    private static final int HEADER_BYTES = 30;
+    private static final int TAG_BITS = 128;
+    private static final int KEY_BITS = 256;
+    private static final int ITERATIONS = 600_000;
+    private static final int FILE_BYTES_MAX = 16 << 20;
+    private static final String VALUE = "value.";
+    private static final String CONFIGURATION = "configuration.";
+    private static final String NODE = "node";
+
+    public BackupSettings {
+        values = Map.copyOf(values);
+        configuration = Map.copyOf(configuration);
+    }
+
+    /** Returns the first line of a file, which must not be blank. */
+    public static String readPassphrase(Path file) throws IOException {
+        String line =
+                Files.readString(file)
+                        .replaceFirst("^\\x{FEFF}", "")
+                        .lines()
+                        .findFirst()
+                        .orElse("")
+                        .strip();
+        Check.input(!line.isEmpty(), "The first line of %s must be the passphrase", file);
+        return line;
+    }
+
+    /** Durably writes a file that only its owner can read. The passphrase may be empty. */
+    public void write(Path file, String passphrase) throws IOException {
+        Properties all = new Properties();
+        values.forEach((key, value) -> all.setProperty(VALUE + key, value));
+        configuration.forEach((key, value) -> all.setProperty(CONFIGURATION + key, value));
+        all.setProperty(NODE, nodeSettings);
+        ByteArrayOutputStream plain = new ByteArrayOutputStream();
+        all.store(plain, null);
+
+        byte[] header = new byte[HEADER_BYTES];
+        new SecureRandom().nextBytes(header);
+        header[0] = VERSION;
+        header[1] = (byte) (passphrase.isEmpty() ? 0 : 1);
+        try {
+            byte[] sealed =
+                    cipher(Cipher.ENCRYPT_MODE, header, passphrase).doFinal(plain.toByteArray());
+            DurableFiles.replace(
+                    file,
+                    ByteBuffer.allocate(HEADER_BYTES + sealed.length)
+                            .put(header)
+                            .put(sealed)
+                            .array(),
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rw-------")));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("Cannot encrypt " + file, e);
+        }
+    }
+
+    /** Returns whether reading a file requires a passphrase. */
+    public static boolean hasPassphrase(Path file) throws IOException {
+        return bytes(file)[1] == 1;
+    }
+
+    /** Reads a file; fails with {@code ERROR} if it is damaged or the passphrase is wrong. */
+    public static BackupSettings read(Path file, String passphrase) throws IOException {
+        byte[] bytes = bytes(file);
+        boolean hasPassphrase = bytes[1] == 1;
+        Check.input(
+                !hasPassphrase || !passphrase.isEmpty(),
+                "%s is encrypted: add --passphrase-file",
+                file);
+        Properties all = new Properties();
+        try {
+            all.load(
+                    new ByteArrayInputStream(
+                            cipher(Cipher.DECRYPT_MODE, bytes, hasPassphrase ? passphrase : "")
+                                    .doFinal(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES)));
+        } catch (GeneralSecurityException e) {
+            throw new WaystationException(
+                    Category.ERROR,
+                    file + " is damaged" + (hasPassphrase ? ", or the passphrase is wrong" : ""),
+                    e);
+        }
+        return new BackupSettings(
+                part(all, VALUE), part(all, CONFIGURATION), all.getProperty(NODE, ""));
+    }
+
+    private static byte[] bytes(Path file) throws IOException {
+        long size = Files.size(file);
+        Check.input(
+                size > HEADER_BYTES + TAG_BITS / Byte.SIZE && size <= FILE_BYTES_MAX,
+                "%s is damaged: it has %s bytes",
+                file,
+                size);
+        byte[] bytes = Files.readAllBytes(file);
+        FormatVersion.check(file.toString(), bytes[0], VERSION);
+        return bytes;
+    }
+
+    private static Map<String, String> part(Properties all, String prefix) {
+        return all.stringPropertyNames().stream()
+                .filter(key -> key.startsWith(prefix))
+                .collect(Collectors.toMap(key -> key.substring(prefix.length()), all::getProperty));
+    }
+
+    private static Cipher cipher(int mode, byte[] header, String passphrase)
+            throws GeneralSecurityException {
+        byte[] key =
+                passphrase.isEmpty()
+                        ? new byte[KEY_BITS / Byte.SIZE]
+                        : SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+                                .generateSecret(
+                                        new PBEKeySpec(
+                                                passphrase.toCharArray(),
+                                                Arrays.copyOfRange(header, SALT_AT, NONCE_AT),
+                                                ITERATIONS,
+                                                KEY_BITS))
+                                .getEncoded();
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(
+                mode,
+                new SecretKeySpec(key, "AES"),
+                new GCMParameterSpec(TAG_BITS, header, NONCE_AT, HEADER_BYTES - NONCE_AT));
+        cipher.updateAAD(header, 0, HEADER_BYTES);
+        return cipher;
+    }
+
+    @Override
+    public String toString() {
+        return "BackupSettings" + values.keySet();
+    }
+}

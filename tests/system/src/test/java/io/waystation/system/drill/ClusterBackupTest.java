@@ -1,0 +1,173 @@
+package io.waystation.system.drill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.Waystation;
+import io.waystation.system.release.ConsoleApi;
+import io.waystation.system.server.CommandLine;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The procedures of docs/backup.md on three real nodes. */
+@DisabledIfSystemProperty(named = "server", matches = "rocketmq")
+@Tag("full")
+final class ClusterBackupTest {
+    private static final String TOPIC = "orders";
+    private static final int GROUPS = 3;
+
+    @TempDir Path directory;
+
+    @Test
+    void aDestroyedClusterIsRestoredWithEqualDigestsAndItsUsers() throws Exception {
+        Path passphrase =
+                Files.writeString(directory.resolve("passphrase"), "only for this test\n");
+        String base = directory.resolve("base").toString();
+        String backup = directory.resolve("backup").toString();
+        try (ThreeNodes nodes =
+                new ThreeNodes(
+                        GROUPS, "sync", Map.of("backup.passphraseFile", passphrase.toString()))) {
+            nodes.start();
+            try (ConsoleApi api = new ConsoleApi(nodes.home("n1"))) {
+                api.createUsers();
+            }
+            nodes.ask("n1", "config", "set", "group.g1.retentionHours=720");
+            nodes.ask("n1", "topic", "create", TOPIC);
+            send(nodes);
+            nodes.ask("n2", "backup", "create", "--to", base);
+            send(nodes);
+            Set<String> digests = digests(nodes);
+            nodes.ask("n2", "backup", "create", "--to", backup, "--base", base);
+            send(nodes);
+
+            nodes.cluster().killAll();
+            for (String node : ThreeNodes.NAMES) {
+                delete(nodes.home(node).resolve("data"));
+            }
+            delete(Path.of(base));
+            assertTrue(restore(nodes, "n1", backup).err().contains("is encrypted"));
+            assertTrue(
+                    restore(nodes, "n1", backup + "/g1").err().contains("no backup of [g2, g3]"));
+            restoreAll(nodes, backup, "--passphrase-file=" + passphrase, "--offset-gap=0");
+            assertEquals(digests, digests(nodes));
+            assertUsersAndConfiguration(nodes);
+
+            nodes.cluster().killAll();
+            assertTrue(restore(nodes, "n1", backup).err().contains("holds data"));
+            restoreAll(nodes, backup, "--passphrase-file=" + passphrase, "--replace");
+            assertTrue(send(nodes) > 1L << 44, "by default no offset is used twice");
+            assertUsersAndConfiguration(nodes);
+        }
+    }
+
+    private static void assertUsersAndConfiguration(ThreeNodes nodes) throws Exception {
+        nodes.await(
+                "the import",
+                () -> Files.notExists(nodes.home("n3").resolve("data/restored-settings")));
+        try (ConsoleApi api = new ConsoleApi(nodes.home("n3"))) {
+            api.signIn();
+            assertEquals(
+                    List.of(ConsoleApi.USER),
+                    api.get("/client-users").findValuesAsText("accessKey"));
+            assertTrue(api.get("/configuration").toString().contains("\"720\""));
+        }
+    }
+
+    /** Returns the lowest offset. */
+    private static long send(ThreeNodes nodes) {
+        try (Waystation client = nodes.connect();
+                Producer producer = client.producer(ProducerOptions.group("P"))) {
+            return IntStream.range(0, 30)
+                    .mapToLong(
+                            i ->
+                                    Awaitility.await()
+                                            .atMost(ThreeNodes.LIMIT)
+                                            .pollDelay(Duration.ZERO)
+                                            .ignoreExceptions()
+                                            .until(
+                                                    () ->
+                                                            producer.send(
+                                                                            Message.of(
+                                                                                    TOPIC,
+                                                                                    "order " + i))
+                                                                    .offset(),
+                                                    offset -> offset >= 0))
+                    .min()
+                    .orElseThrow();
+        }
+    }
+
+    /** Waits until the replicas of each group agree on position and state digest. */
+    private static Set<String> digests(ThreeNodes nodes) {
+        try (Waystation client = nodes.connect()) {
+            return Awaitility.await()
+                    .atMost(ThreeNodes.LIMIT)
+                    .ignoreExceptions()
+                    .until(
+                            () ->
+                                    nodes.cluster()
+                                            .status()
+                                            .replicas()
+                                            .map(
+                                                    replica ->
+                                                            replica.group()
+                                                                    + " "
+                                                                    + replica.committed()
+                                                                    + " "
+                                                                    + client.admin()
+                                                                            .stateDigest(
+                                                                                    replica
+                                                                                            .broker()))
+                                            .collect(Collectors.toSet()),
+                            found ->
+                                    found.size() == GROUPS
+                                            && found.stream()
+                                                    .noneMatch(digest -> digest.endsWith(" ")));
+        }
+    }
+
+    private static void restoreAll(ThreeNodes nodes, String... arguments) throws Exception {
+        for (String node : ThreeNodes.NAMES) {
+            CommandLine.Outcome outcome = restore(nodes, node, arguments);
+            assertEquals(0, outcome.code(), outcome::err);
+        }
+        nodes.start();
+    }
+
+    private static CommandLine.Outcome restore(ThreeNodes nodes, String node, String... arguments)
+            throws Exception {
+        return CommandLine.run(
+                "",
+                Stream.concat(
+                                Stream.of("backup", "restore", "--home=" + nodes.home(node)),
+                                Stream.of(arguments))
+                        .toArray(String[]::new));
+    }
+
+    private static void delete(Path tree) throws IOException {
+        try (Stream<Path> paths = Files.walk(tree)) {
+            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+    }
+}
