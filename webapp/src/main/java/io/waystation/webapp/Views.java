@@ -4,6 +4,7 @@ import io.waystation.webapp.ui.cluster.BrokerGroupsView;
 import io.waystation.webapp.ui.cluster.ConfigurationView;
 import io.waystation.webapp.ui.cluster.NodesView;
 import io.waystation.webapp.ui.cluster.PluginsView;
+import io.waystation.webapp.ui.cluster.UpgradeView;
 import io.waystation.webapp.ui.cluster.ZonesView;
 import io.waystation.webapp.ui.data.BackupsView;
 import io.waystation.webapp.ui.data.QuarantineView;
@@ -40,6 +41,7 @@ final class Views {
         BrokerGroupsView.class,
         NodesView.class,
         ZonesView.class,
+        UpgradeView.class,
         SitesView.class,
         LogView.class,
         ConfigurationView.class,

@@ -34,6 +34,7 @@ public final class Texts implements I18NProvider {
                     "nodes",
                     "plugins",
                     "quarantine",
+                    "resilience",
                     "security",
                     "settings",
                     "setup",

@@ -12,9 +12,7 @@ import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Replica;
 import io.waystation.management.resilience.ClusterLayout.Health;
 import io.waystation.management.resilience.ClusterLayout.Member;
-import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
-import io.waystation.management.state.Controller;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterUpgrade;
@@ -23,7 +21,6 @@ import io.waystation.spi.replication.ZonePolicy;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.topology.NodeInfo;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,19 +32,11 @@ import java.util.concurrent.Executors;
 
 /** Collects the layout from the controller, the replicas and the nodes. Thread-safe; blocks. */
 public final class LayoutReader {
-    private static final NodeCall<Probe, NodeHealth> HEALTH =
-            new NodeCall<>("node.health", Probe.class, NodeHealth.class, Duration.ofSeconds(5));
 
     private final GroupReader groups;
     private final NodeCalls calls;
     private final Nodes.Self self;
     private final ClusterUpgrade upgrade;
-
-    /** Requests the health of a node. */
-    public record Probe(String sender) {}
-
-    /** What a node reports about itself. */
-    public record NodeHealth(String zone, List<String> roles, boolean voting) {}
 
     public LayoutReader(
             GroupReader groups, NodeCalls calls, Nodes.Self self, ClusterUpgrade upgrade) {
@@ -55,11 +44,6 @@ public final class LayoutReader {
         this.calls = calls;
         this.self = self;
         this.upgrade = upgrade;
-    }
-
-    /** Makes this node answer the probes of all nodes. */
-    public static void serve(NodeCalls calls, Nodes.Self self, Controller controller) {
-        calls.serve(HEALTH, _ -> new NodeHealth(self.zone(), self.roles(), controller.isVoting()));
     }
 
     /**
@@ -117,7 +101,8 @@ public final class LayoutReader {
                                 .values()
                                 .containsKey(Configuration.drainedKey(id));
         try {
-            NodeHealth node = calls.call(id, HEALTH, new Probe(self.id()));
+            HealthProbe.Response node =
+                    calls.call(id, HealthProbe.CALL, new HealthProbe.Request(self.id()));
             return new Member(
                     id,
                     ClientZones.canonical(node.zone()),

@@ -46,6 +46,8 @@ import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.plugin.PluginPanels;
 import io.waystation.management.plugin.Plugins;
 import io.waystation.management.quarantine.Quarantines;
+import io.waystation.management.resilience.LayoutReader;
+import io.waystation.management.resilience.Resilience;
 import io.waystation.management.retention.RetentionActions;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.setup.NodeSetup;
@@ -54,6 +56,7 @@ import io.waystation.management.state.Controller;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.LocalBroker;
 import io.waystation.management.state.LocalSettings;
+import io.waystation.management.upgrade.RollingUpgrades;
 import io.waystation.management.upgrade.Upgrades;
 import io.waystation.spi.cluster.ClusterUpgrade;
 
@@ -78,6 +81,8 @@ public final class Operator {
     private final NodeSetup setup;
     private final Voters voters;
     private final Upgrades upgrades;
+    private final RollingUpgrades rollingUpgrades;
+    private final Resilience resilience;
     private final Diagnostics diagnosis;
     private final ClusterConfiguration configuration;
     private final Zones zones;
@@ -130,6 +135,10 @@ public final class Operator {
                         parts.data());
         voters = new Voters(context, controller, configuration, known);
         upgrades = new Upgrades(context, parts.upgrade());
+        LayoutReader layouts =
+                new LayoutReader(reader, parts.nodeCalls(), parts.self(), parts.upgrade());
+        rollingUpgrades = new RollingUpgrades(context, layouts, parts.container());
+        resilience = new Resilience(context, layouts, configuration, nodes);
         diagnosis = new Diagnostics(context, parts.logFolder());
         backups = new Backups(context, session, parts.backups(), parts.self(), parts.data());
         history = new History(context, parts.history());
@@ -237,6 +246,14 @@ public final class Operator {
 
     public Voters voters() {
         return voters;
+    }
+
+    public Resilience resilience() {
+        return resilience;
+    }
+
+    public RollingUpgrades rollingUpgrades() {
+        return rollingUpgrades;
     }
 
     public Upgrades upgrades() {

@@ -8,8 +8,12 @@ import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
+import io.waystation.management.resilience.LayoutReader;
+
+import org.osgi.framework.BundleContext;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /** Restarts the nodes into their installed release on behalf of one user. Thread-safe. */
 public final class RollingUpgrades {
@@ -22,11 +26,13 @@ public final class RollingUpgrades {
     private static final int NODE_TIMEOUT_S_MAX = 86_400;
 
     private final ActionContext context;
-    private final UpgradeCoordinator coordinator;
+    private final LayoutReader layouts;
+    private final BundleContext container;
 
-    public RollingUpgrades(ActionContext context, UpgradeCoordinator coordinator) {
+    public RollingUpgrades(ActionContext context, LayoutReader layouts, BundleContext container) {
         this.context = context;
-        this.coordinator = coordinator;
+        this.layouts = layouts;
+        this.container = container;
     }
 
     /**
@@ -37,7 +43,7 @@ public final class RollingUpgrades {
             action = "UPGRADE_CLUSTER",
             summary = "Previews a rolling upgrade, or reports its progress")
     public RollingPlan status(@Default("false") boolean all) {
-        return context.preview(UPGRADE_CLUSTER, () -> coordinator.plan(all));
+        return context.preview(UPGRADE_CLUSTER, () -> coordinator().plan(layouts, all));
     }
 
     /**
@@ -60,8 +66,22 @@ public final class RollingUpgrades {
                         "",
                         allowDowntime ? "downtime allowed" : ""),
                 () ->
-                        coordinator.start(
-                                all, allowDowntime, timeout(nodeTimeoutSeconds), context.user()));
+                        coordinator()
+                                .start(
+                                        layouts,
+                                        all,
+                                        allowDowntime,
+                                        timeout(nodeTimeoutSeconds),
+                                        context.user()));
+    }
+
+    private UpgradeCoordinator coordinator() {
+        return Optional.ofNullable(container.getServiceReference(UpgradeCoordinator.class))
+                .map(container::getService)
+                .orElseThrow(
+                        () ->
+                                new ManagementException(
+                                        Reason.FAILED, "This node is starting or stopping"));
     }
 
     private static Duration timeout(int seconds) {

@@ -2,7 +2,6 @@ package io.waystation.management.upgrade;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.resilience.ClusterLayout;
 import io.waystation.management.resilience.GroupLayout;
@@ -14,10 +13,16 @@ import io.waystation.management.upgrade.NodeRelease.Progress;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.route.BrokerRoute;
 import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.topology.NodeInfo;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +38,7 @@ import java.util.stream.Collectors;
 /**
  * Reports this node's release, and runs the rolling upgrades that are started here. Thread-safe.
  */
+@Component(service = UpgradeCoordinator.class, immediate = true)
 public final class UpgradeCoordinator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeCoordinator.class);
     private static final NodeCall<Query, NodeRelease> RELEASE =
@@ -43,10 +49,9 @@ public final class UpgradeCoordinator implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    private final LayoutReader layouts;
     private final NodeCalls calls;
     private final RestartCoordinator restarts;
-    private final Nodes.Self self;
+    private final NodeInfo self;
     private final BundleContext container;
     private volatile Progress progress = Progress.NONE;
     private volatile @Nullable Thread worker;
@@ -54,45 +59,48 @@ public final class UpgradeCoordinator implements AutoCloseable {
     /** Requests a node's release, and its routes for these groups. */
     public record Query(List<String> groups) {}
 
+    @Activate
     public UpgradeCoordinator(
-            LayoutReader layouts,
-            NodeCalls calls,
-            RestartCoordinator restarts,
-            Nodes.Self self,
-            BundleContext container) {
-        this.layouts = layouts;
+            BundleContext container,
+            @Reference NodeCalls calls,
+            @Reference RestartCoordinator restarts,
+            @Reference ClusterTopology topology) {
         this.calls = calls;
         this.restarts = restarts;
-        this.self = self;
+        this.self = topology.self();
         this.container = container;
         calls.serve(RELEASE, this::describe);
     }
 
-    RollingPlan plan(boolean all) {
+    RollingPlan plan(LayoutReader layouts, boolean all) {
         ClusterLayout layout = layouts.read();
         Query query = new Query(layout.groups().stream().map(GroupLayout::name).toList());
         return RollingPlan.of(
                 layout,
                 layout.nodes().stream().map(node -> ask(node.id(), query)).toList(),
-                self.id(),
+                self.id().value(),
                 all);
     }
 
     /** Checks the cluster and starts the restarts in the background. */
     synchronized RollingPlan start(
-            boolean all, boolean allowDowntime, Duration timeout, String user) {
+            LayoutReader layouts,
+            boolean all,
+            boolean allowDowntime,
+            Duration timeout,
+            String user) {
         if (progress.phase() == Phase.RUNNING) {
-            throw alreadyRunning(self.id());
+            throw alreadyRunning(self.id().value());
         }
         // Set before the others are asked, so that of two simultaneous starts one sees the other.
         Progress before = progress;
         progress = Progress.now(Phase.RUNNING, "Checking the cluster");
         try {
-            RollingPlan plan = plan(all);
+            RollingPlan plan = plan(layouts, all);
             check(plan, allowDowntime);
             RollingRestart restart =
                     new RollingRestart(
-                            () -> plan(false),
+                            () -> plan(layouts, false),
                             node -> restarts.restart(node, user),
                             step -> report(Phase.RUNNING, step),
                             POLL_INTERVAL,
@@ -107,7 +115,8 @@ public final class UpgradeCoordinator implements AutoCloseable {
 
     private void check(RollingPlan plan, boolean allowDowntime) {
         for (NodeRelease node : plan.nodes()) {
-            if (node.progress().phase() == Phase.RUNNING && !node.node().equals(self.id())) {
+            if (node.progress().phase() == Phase.RUNNING
+                    && !node.node().equals(self.id().value())) {
                 throw alreadyRunning(node.node());
             }
         }
@@ -160,10 +169,10 @@ public final class UpgradeCoordinator implements AutoCloseable {
 
     private NodeRelease describe(Query query) {
         return new NodeRelease(
-                self.id(),
+                self.id().value(),
                 self.version(),
                 installedVersion(),
-                restarts.startedMs(self.id()),
+                restarts.startedMs(self.id().value()),
                 routes(query.groups()),
                 progress);
     }
@@ -204,6 +213,7 @@ public final class UpgradeCoordinator implements AutoCloseable {
                 .orElse("");
     }
 
+    @Deactivate
     @Override
     public void close() {
         Thread running = worker;

@@ -17,7 +17,6 @@ import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.Voters;
 import io.waystation.management.service.Operator;
 import io.waystation.management.setup.NodeSetup;
-import io.waystation.management.upgrade.Upgrades;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
@@ -76,10 +75,7 @@ public final class NodesView extends LiveView<List<Node>> {
             action(Voters.REMOVE_VOTER, "remove-voter", () -> VoterForm.REMOVE.open(this));
             action(NodeSetup.INVITE_NODE, "invite", this::invite);
         }
-        if (CurrentUser.ifAny() != null
-                && operator().upgrades().status(List.of()).needsFinalization()) {
-            action(Upgrades.FINALIZE_UPGRADE, "finalize-upgrade", () -> UpgradeForm.open(this));
-        }
+
         add(grid);
     }
 

@@ -9,6 +9,7 @@ import io.waystation.management.messaging.MessageDraft;
 import io.waystation.management.messaging.Messages;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.resilience.ResiliencePanel;
 
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ public final class WelcomeView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
 
+    private static final int REPAIRABLE_NODES = 3;
     private static final String TOPIC = "first-steps";
     private static final MessageDraft HELLO =
             new MessageDraft(TOPIC, "", List.of(), Map.of(), "Hello");
@@ -44,6 +46,7 @@ public final class WelcomeView extends ConsoleView {
                                         "messages.sent", operator().messages().send(HELLO))));
         add(
                 refused,
+                new ResiliencePanel(this, REPAIRABLE_NODES),
                 new Paragraph(getTranslation("welcome.help")),
                 new H3(getTranslation("welcome.send")),
                 producer,

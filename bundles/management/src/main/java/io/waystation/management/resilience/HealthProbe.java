@@ -1,0 +1,44 @@
+package io.waystation.management.resilience;
+
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.state.Controller;
+import io.waystation.spi.topology.ClusterTopology;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+import java.time.Duration;
+import java.util.List;
+
+/** Responds to the resilience check. Runs on every node. Thread-safe. */
+@Component(
+        service = {},
+        immediate = true)
+public final class HealthProbe {
+    static final NodeCall<Request, Response> CALL =
+            new NodeCall<>("node.health", Request.class, Response.class, Duration.ofSeconds(5));
+
+    /** Requests the health of a node. */
+    public record Request(String sender) {}
+
+    /** What a node reports about itself. */
+    public record Response(String zone, List<String> roles, boolean voting) {}
+
+    @Activate
+    public HealthProbe(
+            BundleContext container,
+            @Reference NodeCalls calls,
+            @Reference ClusterTopology topology) {
+        Controller controller = new Controller(container);
+        calls.serve(
+                CALL,
+                _ ->
+                        new Response(
+                                topology.self().zone(),
+                                topology.self().roles(),
+                                controller.isVoting()));
+    }
+}

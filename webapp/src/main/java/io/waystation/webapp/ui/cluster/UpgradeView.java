@@ -1,0 +1,105 @@
+package io.waystation.webapp.ui.cluster;
+
+import com.vaadin.flow.component.button.Button;
+import com.vaadin.flow.component.checkbox.Checkbox;
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.icon.VaadinIcon;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.service.Operator;
+import io.waystation.management.upgrade.NodeRelease;
+import io.waystation.management.upgrade.NodeRelease.Phase;
+import io.waystation.management.upgrade.RollingPlan;
+import io.waystation.management.upgrade.RollingUpgrades;
+import io.waystation.management.upgrade.Upgrade;
+import io.waystation.management.upgrade.Upgrades;
+import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.LiveView;
+import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
+import io.waystation.webapp.ui.Status;
+
+import java.util.List;
+
+/** The releases of the nodes, and the start and progress of a rolling upgrade. */
+@Route(value = "upgrade", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.CLUSTER,
+        order = 50,
+        icon = VaadinIcon.ARROW_CIRCLE_UP,
+        title = "rolling.title")
+public final class UpgradeView extends LiveView<UpgradeView.State> {
+    private static final long serialVersionUID = 1;
+
+    private final Div status = new Div();
+    private final DataGrid<NodeRelease> grid = new DataGrid<>();
+    private final Button start;
+    private final Button finalizeUpgrade;
+
+    record State(RollingPlan plan, Upgrade levels) {}
+
+    public UpgradeView() {
+        super("rolling.title");
+        start = action(RollingUpgrades.UPGRADE_CLUSTER, "start-upgrade", this::confirmStart);
+        finalizeUpgrade =
+                action(Upgrades.FINALIZE_UPGRADE, "finalize-upgrade", () -> UpgradeForm.open(this));
+        status.setId("upgrade-status");
+        grid.setId("releases");
+        grid.text("rolling.node", NodeRelease::node);
+        grid.text("rolling.running", NodeRelease::running);
+        grid.text("rolling.installed", NodeRelease::installed);
+        grid.time("rolling.started", NodeRelease::startedMs);
+        add(new Paragraph(getTranslation("rolling.help")), status, grid);
+    }
+
+    @Override
+    public State look(Operator operator) {
+        return new State(
+                operator.rollingUpgrades().status(false), operator.upgrades().status(List.of()));
+    }
+
+    @Override
+    public void show(State state) {
+        RollingPlan plan = state.plan();
+        Phase phase = plan.progress().phase();
+        status.removeAll();
+        if (phase != Phase.IDLE) {
+            Status colour = phase == Phase.FAILED ? Status.ERROR : Status.INFO;
+            status.add(
+                    colour.badge(getTranslation("rolling." + phase)),
+                    new Paragraph(plan.progress().message()));
+        }
+        plan.problems().stream().map(Paragraph::new).forEach(status::add);
+        grid.setItems(plan.nodes());
+        start.setEnabled(phase != Phase.RUNNING);
+        finalizeUpgrade.setEnabled(state.levels().needsFinalization());
+    }
+
+    /** With nothing to upgrade, it offers a rolling restart of all nodes. */
+    private void confirmStart() {
+        RollingUpgrades upgrades = operator().rollingUpgrades();
+        boolean all = upgrades.status(false).pending().isEmpty();
+        RollingPlan plan = upgrades.status(all);
+        Paragraph preview =
+                new Paragraph(
+                        getTranslation(
+                                all ? "rolling.restart" : "rolling.upgrade",
+                                String.join(", ", plan.pending())));
+        preview.setId("preview");
+        Checkbox downtime =
+                new Checkbox(
+                        getTranslation("rolling.downtime", String.join(", ", plan.interrupting())));
+        downtime.setId("allow-downtime");
+        downtime.setVisible(!plan.interrupting().isEmpty());
+        new Form(this, getTranslation("button.start-upgrade"))
+                .wide()
+                .with(preview, new Paragraph(getTranslation("rolling.signIn")), downtime)
+                .open(
+                        "button.start-upgrade",
+                        () ->
+                                upgrades.start(
+                                        all, downtime.getValue(), RollingUpgrades.NODE_TIMEOUT_S));
+    }
+}

@@ -1,0 +1,93 @@
+package io.waystation.webapp.ui.resilience;
+
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.ListItem;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.html.UnorderedList;
+import com.vaadin.flow.component.radiobutton.RadioButtonGroup;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.resilience.RepairPlan;
+import io.waystation.management.resilience.Resilience;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Form;
+
+/** The dialog that previews and applies a repair. */
+final class RepairForm {
+    /** Each request takes up to 20 seconds: about an hour in all. */
+    private static final int REQUESTS_MAX = 180;
+
+    private final ConsoleView view;
+    private final Resilience resilience;
+    private final RadioButtonGroup<String> choice = new RadioButtonGroup<>();
+    private final Div preview = new Div();
+
+    RepairForm(ConsoleView view) {
+        this.view = view;
+        this.resilience = view.operator().resilience();
+    }
+
+    void open() {
+        choice.setId("below-min-zones");
+        choice.setLabel(view.getTranslation("resilience.choice"));
+        choice.setItems("degrade", "refuse");
+        choice.setItemLabelGenerator(each -> view.getTranslation("resilience.choice." + each));
+        choice.addThemeName("vertical");
+        choice.addValueChangeListener(_ -> view.attempt(this::showPlan));
+        preview.setId("preview");
+        showPlan();
+        new Form(view, view.getTranslation("button.repair-cluster"))
+                .wide()
+                .with(choice, preview)
+                .open("button.repair-cluster", this::submit);
+    }
+
+    private RepairPlan showPlan() {
+        RepairPlan plan = resilience.previewRepair(choice.getOptionalValue().orElse(""));
+        choice.setVisible(plan.twoZones());
+        UnorderedList steps = new UnorderedList();
+        for (RepairPlan.Step step : plan.steps()) {
+            String key = step.group().isEmpty() ? "resilience.step.voters" : "resilience.step";
+            steps.add(
+                    new ListItem(
+                            view.getTranslation(
+                                    key,
+                                    step.group(),
+                                    step.setting(),
+                                    step.before(),
+                                    step.after())));
+        }
+        ReportView outcome = new ReportView();
+        outcome.setOpened(true);
+        outcome.show(plan.outcome());
+        preview.removeAll();
+        preview.add(
+                new Paragraph(
+                        view.getTranslation(
+                                plan.steps().isEmpty() ? "resilience.nothing" : "resilience.help")),
+                steps,
+                new Paragraph(view.getTranslation("resilience.outcome")),
+                outcome);
+        return plan;
+    }
+
+    private void submit() {
+        String obstacle = showPlan().obstacle();
+        if (!obstacle.isEmpty()) {
+            throw new ManagementException(Reason.INVALID, obstacle);
+        }
+        String chosen = choice.getOptionalValue().orElse("");
+        String incomplete = view.getTranslation("resilience.incomplete");
+        view.inBackground(() -> repair(chosen, incomplete), view.getTranslation("resilience.done"));
+    }
+
+    private void repair(String chosen, String incomplete) {
+        for (int i = 0; i < REQUESTS_MAX; i++) {
+            if (resilience.repair(chosen).steps().isEmpty()) {
+                return;
+            }
+        }
+        throw new ManagementException(Reason.FAILED, incomplete);
+    }
+}

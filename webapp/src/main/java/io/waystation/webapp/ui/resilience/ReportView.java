@@ -1,0 +1,46 @@
+package io.waystation.webapp.ui.resilience;
+
+import com.vaadin.flow.component.details.Details;
+import com.vaadin.flow.component.html.ListItem;
+import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.component.html.UnorderedList;
+import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
+
+import io.waystation.management.resilience.Finding;
+import io.waystation.management.resilience.ResilienceReport;
+import io.waystation.webapp.ui.Status;
+
+/** Shows the two verdicts and the findings of a resilience check. */
+final class ReportView extends Details {
+    private static final long serialVersionUID = 1;
+
+    void show(ResilienceReport report) {
+        removeAll();
+        HorizontalLayout verdicts =
+                new HorizontalLayout(
+                        verdict("node", report.survivesNodeLoss(), report.nodes()),
+                        verdict("zone", report.survivesZoneLoss(), report.zones().size()));
+        verdicts.setWrap(true);
+        setSummary(verdicts);
+        UnorderedList findings = new UnorderedList();
+        for (Finding finding : report.findings()) {
+            findings.add(
+                    new ListItem(
+                            getTranslation(
+                                    "resilience.finding." + finding.kind(),
+                                    finding.group(),
+                                    String.join(", ", finding.subjects()))));
+        }
+        if (report.findings().isEmpty()) {
+            findings.add(new ListItem(getTranslation("resilience.noFindings")));
+        }
+        add(findings);
+    }
+
+    /** A single node or zone is a decision, not a fault. */
+    private Span verdict(String domain, boolean survives, int count) {
+        Status failed = count > 1 ? Status.ERROR : Status.NEUTRAL;
+        return (survives ? Status.OK : failed)
+                .badge(getTranslation("resilience." + domain + "." + survives));
+    }
+}

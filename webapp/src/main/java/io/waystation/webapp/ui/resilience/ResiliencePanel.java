@@ -1,0 +1,90 @@
+package io.waystation.webapp.ui.resilience;
+
+import com.vaadin.flow.component.AttachEvent;
+import com.vaadin.flow.component.DetachEvent;
+import com.vaadin.flow.component.UI;
+import com.vaadin.flow.component.UIDetachedException;
+import com.vaadin.flow.component.button.Button;
+import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.resilience.Finding;
+import io.waystation.management.resilience.Resilience;
+import io.waystation.management.resilience.ResilienceReport;
+import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.CurrentUser;
+
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The live result of the resilience check, with the repair button. It polls while it is attached.
+ */
+public final class ResiliencePanel extends HorizontalLayout {
+    private static final long serialVersionUID = 1;
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+    private final ReportView report = new ReportView();
+    private final Button repair;
+    private final int nodesMin;
+    private transient AtomicBoolean isPolling = new AtomicBoolean();
+
+    /**
+     * @param nodesMin the panel is hidden in a cluster with fewer nodes
+     */
+    public ResiliencePanel(ConsoleView view, int nodesMin) {
+        this.nodesMin = nodesMin;
+        repair = view.button("repair-cluster", () -> new RepairForm(view).open());
+        repair.setVisible(false);
+        setId("resilience");
+        setWidthFull();
+        setVisible(nodesMin <= 1);
+        report.setSummaryText(getTranslation("resilience.title"));
+        setAlignItems(Alignment.BASELINE);
+        addAndExpand(report);
+        add(repair);
+    }
+
+    @Override
+    protected void onAttach(AttachEvent event) {
+        Operator operator = CurrentUser.ifAny();
+        if (operator != null) {
+            UI ui = event.getUI();
+            AtomicBoolean isWanted = new AtomicBoolean(true);
+            isPolling = isWanted;
+            // Not on the shared ticker: a frozen node delays a check by seconds.
+            Thread.startVirtualThread(() -> poll(ui, operator, isWanted));
+        }
+    }
+
+    @Override
+    protected void onDetach(DetachEvent event) {
+        isPolling.set(false);
+    }
+
+    private void poll(UI ui, Operator operator, AtomicBoolean isWanted) {
+        try {
+            while (isWanted.get()) {
+                ResilienceReport result = operator.resilience().check();
+                boolean mayRepair = operator.may(Resilience.REPAIR_CLUSTER);
+                Future<?> unused = ui.access(() -> show(result, mayRepair));
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+        } catch (ManagementException | UIDetachedException sessionEnded) {
+            // The check reports cluster failures as findings, so only the session can have failed.
+        }
+    }
+
+    private void show(ResilienceReport result, boolean mayRepair) {
+        setVisible(result.nodes() >= nodesMin);
+        report.show(result);
+        repair.setVisible(
+                mayRepair
+                        && result.nodes() > 1
+                        && result.findings().stream()
+                                .anyMatch(finding -> finding.kind() != Finding.Kind.SINGLE_ZONE));
+    }
+}

@@ -1,0 +1,5 @@
+/** The resilience check and its repair. */
+@NullMarked
+package io.waystation.webapp.ui.resilience;
+
+import org.jspecify.annotations.NullMarked;
