@@ -77,10 +77,25 @@ record Release(Path tree) {
             assertEquals(0, outcome.code(), () -> List.of(arguments) + ": " + outcome);
             return outcome.out();
         }
+        return execute(command(home, arguments));
+    }
+
+    /** Runs a {@code waystation} command that may fail. */
+    int exitCode(Path home, String... arguments) throws IOException, InterruptedException {
+        return equals(CURRENT)
+                ? CommandLine.tell(home, arguments).code()
+                : command(home, arguments)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start()
+                        .waitFor();
+    }
+
+    private ProcessBuilder command(Path home, String... arguments) {
         ProcessBuilder command = new ProcessBuilder(program().toString(), "--home=" + home);
         command.command().addAll(List.of(arguments));
         command.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        return execute(command);
+        return command;
     }
 
     private static String execute(ProcessBuilder command) throws IOException, InterruptedException {

@@ -46,6 +46,15 @@ final class ReleaseRecorder {
     }
 
     @Test
+    void exitCodes(@TempDir Path folder) throws Exception {
+        try (Deployment nodes = new Deployment(Release.previous(), "single", 1, folder)) {
+            nodes.start();
+            nodes.run("node", "list");
+            Files.write(ExitCodes.GOLDEN, ExitCodes.describe(Release.previous(), nodes));
+        }
+    }
+
+    @Test
     void standalone(@TempDir Path folder) throws Exception {
         record(new Fixture("single"), folder);
     }

@@ -46,7 +46,7 @@ final class ReleasedDataTest {
     }
 
     @Test
-    void backupRestoredToANewNode(@TempDir Path unpacked) throws IOException {
+    void backupRestoredToANewNode(@TempDir Path unpacked) throws Exception {
         SampleData data = new Fixture("single").unpack(unpacked).data();
         try (Deployment nodes = deploy("single");
                 Waystation client = nodes.connect()) {
@@ -54,6 +54,9 @@ final class ReleasedDataTest {
             nodes.start();
             data.verify(client);
             assertEquals(FeatureLevel.LATEST.number(), status(nodes).path("featureLevel").asInt());
+            assertEquals(
+                    Files.readAllLines(ExitCodes.GOLDEN),
+                    ExitCodes.describe(Release.CURRENT, nodes));
         }
     }
 
