@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  What this node logs. The folder ${waystation.log} is log/ of the node's home.
-  Levels: ERROR, WARN, INFO, DEBUG, TRACE. A change is taken within a minute, without a restart.
+  Logging configuration. The directory ${waystation.log} is log/ of the node's home.
+  Levels: ERROR, WARN, INFO, DEBUG, TRACE. Changes apply within a minute, without a restart.
 -->
 <configuration scan="true" scanPeriod="60 seconds">
 
@@ -19,7 +19,7 @@
     </encoder>
   </appender>
 
-  <!-- Standard error: what somebody should see who started the node by hand, and what systemd's journal keeps. -->
+  <!-- Standard error: shown in the terminal, or kept by systemd's journal. -->
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <filter class="ch.qos.logback.classic.filter.ThresholdFilter">
@@ -30,13 +30,13 @@
     </encoder>
   </appender>
 
-  <!-- The console's web server tells much about itself. -->
+  <!-- The console's web server is verbose. -->
   <logger name="org.atmosphere" level="WARN"/>
   <logger name="org.eclipse.jetty" level="WARN"/>
 
-  <!-- It tells at length what its groups do. -->
+  <!-- SOFAJRaft is verbose. -->
   <logger name="com.alipay.sofa.jraft" level="ERROR"/>
-  <!-- Several times a second while a node is down; that it is, the transport says once. -->
+  <!-- These log several times a second while a node is down, which the transport reports once. -->
   <logger name="com.alipay.sofa.jraft.core.Replicator" level="OFF"/>
   <logger name="com.alipay.sofa.jraft.core.ReplicatorGroupImpl" level="OFF"/>
   <logger name="com.alipay.sofa.jraft.rpc.impl.AbstractClientService" level="OFF"/>

@@ -1,5 +1,6 @@
 package io.waystation.system;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,14 +10,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.system.server.Locations;
 import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ServerSettings;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -74,9 +79,35 @@ final class CommandLineTest extends ClientTest {
         await().until(() -> lag() == stored.size() - 2);
         assertEquals(0, run("", "group", "reset", group, topic, "--to", "latest").code());
         assertEquals(0, lag());
+        Outcome misspelt = run("", "group", "reset", group + "x", topic, "--to", "latest");
+        assertTrue(misspelt.err().contains("does not exist yet"), misspelt::err);
         assertTrue(run("", "group", "list").out().contains(group));
         assertEquals(0, run("", "group", "delete", group).code());
         assertEquals(0, run("", "topic", "delete", topic).code());
+    }
+
+    @Test
+    @Tag("full")
+    void pipesKeepBytesThatAreNotUtf8() throws Exception {
+        byte[] line = {(byte) 0xD6, (byte) 0xD0, 0x1B, (byte) 0xFF, '\n'};
+        assertEquals(0, run("", "topic", "create", topic).code());
+        pipe(line, "send", topic);
+        assertArrayEquals(line, pipe(new byte[0], "receive", topic, "--count=1", "--wait=60"));
+    }
+
+    private byte[] pipe(byte[] input, String... arguments) throws Exception {
+        ProcessBuilder command =
+                new ProcessBuilder(Locations.installation().resolve("bin/waystation").toString());
+        command.command().addAll(List.of(arguments));
+        command.command().addAll(List.of("--nameserver", server().nameServer(), "--timeout=60"));
+        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process process = command.redirectErrorStream(true).start();
+        try (OutputStream in = process.getOutputStream()) {
+            in.write(input);
+        }
+        byte[] output = process.getInputStream().readAllBytes();
+        assertEquals(0, process.waitFor(), new String(output, StandardCharsets.UTF_8));
+        return output;
     }
 
     @Test

@@ -30,7 +30,7 @@ record BrokerConfReader(ImportPlan plan) {
 
     private void read(String key, String value) {
         if (key.equals("brokerName") || key.equals("brokerClusterName")) {
-            plan.addServerName(value);
+            plan.addServerName(SettingText.bare(value));
         }
         Optional<Setting> equivalent = RocketMqKeys.equivalent(key);
         Optional<String> advice = RocketMqKeys.advice(key);
@@ -38,7 +38,11 @@ record BrokerConfReader(ImportPlan plan) {
             copy(key, value, equivalent.get());
         } else if (advice.isPresent()) {
             plan.report()
-                    .add(Kind.SETTING, key, Result.MANUAL, "was " + value + "; " + advice.get());
+                    .add(
+                            Kind.SETTING,
+                            key,
+                            Result.MANUAL,
+                            "was " + SettingText.bare(value) + "; " + advice.get());
         } else {
             // The value is omitted: some of RocketMQ's keys hold credentials.
             plan.report().add(Kind.SETTING, key, Result.UNSUPPORTED, "no counterpart");

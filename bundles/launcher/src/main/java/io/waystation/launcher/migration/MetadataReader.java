@@ -83,7 +83,7 @@ record MetadataReader(ImportPlan plan) {
                     "invalid JSON"
                             + line
                             + ": "
-                            + e.getOriginalMessage().split(" \\(| for `", 2)[0],
+                            + e.getOriginalMessage().split(" \\(| for `|: enable `", 2)[0],
                     e);
         }
     }
