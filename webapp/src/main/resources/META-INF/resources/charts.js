@@ -64,9 +64,11 @@ customElements.define('waystation-chart', class extends HTMLElement {
       stroke: () => getComputedStyle(this).color,
       grid: {stroke: () => getComputedStyle(this).outlineColor, width: 1},
       ticks: {show: false},
+      font: `11px ${getComputedStyle(this).fontFamily}`,
     };
     return {
       ...this.size(),
+      padding: [10, 14, 0, 0],
       cursor: {sync: {key: 'waystation'}, drag: {x: false, y: false}},
       legend: {markers: {width: 0, fill: (plot, i) => this.colour(i)}},
       hooks: {setCursor: [plot => plot.cursor.left < 0 && this.tellNewest()]},
@@ -75,8 +77,8 @@ customElements.define('waystation-chart', class extends HTMLElement {
         y: {range: (plot, least, most) => [0, most > 0 ? most * 1.1 : 1]},
       },
       axes: [
-        {...colours, size: 24, values: (plot, times) => times.map(time => short.format(time * 1000))},
-        {...colours, size: 48, values: (plot, values) => values.map(it => value(plot, it))},
+        {...colours, size: 24, space: (plot, axis, from, to, width) => Math.max(42, 59 * width / (to - from)), values: (plot, times) => times.map(time => short.format(time * 1000))},
+        {...colours, size: 40, space: 22, values: (plot, values) => values.map(it => value(plot, it))},
       ],
       series: [
         {label: '', value: (plot, time) => time == null ? '' : full.format(time * 1000)},
@@ -84,6 +86,8 @@ customElements.define('waystation-chart', class extends HTMLElement {
           label: line.of,
           stroke: this.colour(i + 1),
           width: 1.5,
+          fill: this.colour(i + 1) + '14',
+          points: {show: false},
           value,
         })),
       ],

@@ -1,7 +1,9 @@
 package io.waystation.webapp;
 
+import io.waystation.webapp.ui.cluster.BrokerGroupView;
 import io.waystation.webapp.ui.cluster.BrokerGroupsView;
 import io.waystation.webapp.ui.cluster.ConfigurationView;
+import io.waystation.webapp.ui.cluster.NodeView;
 import io.waystation.webapp.ui.cluster.NodesView;
 import io.waystation.webapp.ui.cluster.PluginsView;
 import io.waystation.webapp.ui.cluster.UpgradeView;
@@ -9,8 +11,10 @@ import io.waystation.webapp.ui.cluster.ZonesView;
 import io.waystation.webapp.ui.data.BackupsView;
 import io.waystation.webapp.ui.data.QuarantineView;
 import io.waystation.webapp.ui.jms.JmsView;
+import io.waystation.webapp.ui.messaging.GroupView;
 import io.waystation.webapp.ui.messaging.GroupsView;
 import io.waystation.webapp.ui.messaging.MessagesView;
+import io.waystation.webapp.ui.messaging.TopicView;
 import io.waystation.webapp.ui.messaging.TopicsView;
 import io.waystation.webapp.ui.monitoring.ChartsView;
 import io.waystation.webapp.ui.monitoring.LogView;
@@ -39,7 +43,9 @@ final class Views {
         OverviewView.class,
         ChartsView.class,
         BrokerGroupsView.class,
+        BrokerGroupView.class,
         NodesView.class,
+        NodeView.class,
         ZonesView.class,
         UpgradeView.class,
         SitesView.class,
@@ -49,6 +55,8 @@ final class Views {
         QuarantineView.class,
         TopicsView.class,
         GroupsView.class,
+        TopicView.class,
+        GroupView.class,
         MessagesView.class,
         JmsView.class,
         PluginsView.class,

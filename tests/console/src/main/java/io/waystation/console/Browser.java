@@ -1,10 +1,7 @@
 package io.waystation.console;
 
-import io.waystation.system.server.Prerequisites;
-
 import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.By;
-import org.openqa.selenium.Dimension;
 import org.openqa.selenium.JavascriptExecutor;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
@@ -12,20 +9,18 @@ import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
-import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.support.ui.WebDriverWait;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.TimeZone;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -34,11 +29,16 @@ import java.util.function.Supplier;
  */
 final class Browser implements AutoCloseable {
 
-    private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
-    private static final Path DRIVER = Path.of("/usr/bin/chromedriver");
+    /** The browser's time zone. It differs from that of the nodes, which use the machine's. */
+    static final ZoneId ZONE =
+            ZoneId.of(
+                    TimeZone.getDefault().getRawOffset() == Duration.ofHours(8).toMillis()
+                            ? "Asia/Dubai"
+                            : "Asia/Shanghai");
 
     /** Guards against hanging alone. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration PATIENCE =
+            Duration.ofSeconds(Long.getLong("browser.timeoutS", 180));
 
     /** Whether no answer of the server is under way: what it changes is not yet to be pressed. */
     private static final String IS_AT_REST =
@@ -56,7 +56,7 @@ final class Browser implements AutoCloseable {
                 })).observe(document, {childList: true, subtree: true, characterData: true});
             """;
 
-    private static final int LOOKS_MAX = 20;
+    private static final int LOOKS_MAX = 2;
     private static final Path PICTURES = Path.of(System.getProperty("pictures", "target/pictures"));
 
     private final ChromeDriver driver;
@@ -71,13 +71,7 @@ final class Browser implements AutoCloseable {
 
     /** Skips the test, with the reason, where there is no browser. */
     static void assumeInstalled() {
-        Prerequisites.require(
-                Files.isExecutable(CHROMIUM) && Files.isExecutable(DRIVER),
-                "no browser: "
-                        + CHROMIUM
-                        + " and "
-                        + DRIVER
-                        + " are needed (apt-get install chromium chromium-driver)");
+        Chromium.assumeInstalled();
     }
 
     /**
@@ -86,43 +80,46 @@ final class Browser implements AutoCloseable {
      * @param more arguments of the browser
      */
     static Browser open(String root, String language, String... more) {
-        ChromeOptions options = new ChromeOptions();
-        options.setBinary(CHROMIUM.toString());
-        options.addArguments(
-                List.of(
-                        "--headless=new",
-                        "--no-sandbox",
-                        "--disable-gpu",
-                        "--disable-dev-shm-usage",
-                        "--disable-quic",
-                        "--no-first-run",
-                        "--disable-background-networking",
-                        "--disable-component-update",
-                        "--disable-sync",
-                        "--lang=" + language,
-                        "--accept-lang=" + language,
-                        "--window-size=1280,800"));
-        options.addArguments(more);
-        ChromeDriverService service =
-                new ChromeDriverService.Builder()
-                        .usingDriverExecutable(new File(DRIVER.toString()))
-                        .usingAnyFreePort()
-                        .withTimeout(Duration.ofMinutes(2))
-                        .build();
-        ChromeDriver driver = new ChromeDriver(service, options);
-        driver.manage().window().setSize(new Dimension(1280, 800));
-        driver.manage().timeouts().scriptTimeout(PATIENCE);
-        keepTold(driver);
-        return new Browser(driver, root);
-    }
 
-    private static void keepTold(ChromeDriver driver) {
-        driver.executeCdpCommand(
-                "Page.addScriptToEvaluateOnNewDocument", Map.of("source", KEEP_TOLD));
+        ChromeDriver driver = Chromium.start(language, more);
+        driver.manage().timeouts().scriptTimeout(PATIENCE);
+        Chromium.configureTab(driver, ZONE, KEEP_TOLD);
+        return new Browser(driver, root);
     }
 
     void go(String path) {
         driver.get(root + path);
+    }
+
+    /** Follows a link to a page without reloading the application. */
+    void navigate(String path) {
+        script(
+                "const a = document.body.appendChild(document.createElement('a')); a.href ="
+                        + " arguments[0]; a.click(); a.remove()",
+                path);
+        seePath(path);
+        see("h2");
+    }
+
+    /** Returns the cell texts of a grid's first row, separated by spaces. */
+    String firstRow(String gridCss) {
+        return await(
+                "a row in " + gridCss,
+                () ->
+                        (String)
+                                script(
+                                        """
+                                        const rows = [...document.querySelector(arguments[0]).$.items.children];
+                                        const row = rows.find(row => row.index === 0 && !row.hidden);
+                                        return [...row.children].map(cell => cell._content.textContent).join(' ').trim() || null;
+                                        """,
+                                        gridCss));
+    }
+
+    /** Enters an instant, to the second, as the browser's local date and time. */
+    void typeTime(String fieldCss, Instant instant) {
+        type(fieldCss + " vaadin-date-picker", instant.atZone(ZONE).toLocalDate().toString());
+        type(fieldCss + " vaadin-time-picker", "%tT".formatted(instant.atZone(ZONE)));
     }
 
     /** Looks at the console of another node from here on. */
@@ -133,7 +130,7 @@ final class Browser implements AutoCloseable {
     /** Opens another tab of the same session and looks at that one from here on. */
     void openTab() {
         driver.switchTo().newWindow(WindowType.TAB);
-        keepTold(driver);
+        Chromium.configureTab(driver, ZONE, KEEP_TOLD);
     }
 
     /** Looks at the tab that was there at first. */
@@ -424,6 +421,17 @@ final class Browser implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Like {@link #picture}, with the window extended to the whole height of the page. */
+    void tallPicture(String name) {
+        WebElement view = see(".view");
+        Chromium.setHeight(
+                driver,
+                view.getLocation().y
+                        + Integer.parseInt(String.valueOf(view.getDomProperty("scrollHeight"))));
+        picture(name);
+        Chromium.setHeight(driver, Chromium.HEIGHT);
     }
 
     /** What is seen when two looks are the same, since dialogs fade in; at last, as it is. */

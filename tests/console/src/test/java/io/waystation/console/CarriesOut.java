@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * What a test does in a view of a real node, and then sees by other means to have been done. {@link
- * ActionTableTest} makes the table of it with which {@code docs/console.md} ends; {@link Records}
- * looks whether the nodes say so, too.
+ * ActionTableTest} makes the table of it in {@code actions.md}; {@link Records} looks whether the
+ * nodes say so, too.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -355,10 +355,10 @@ final class ConsoleTest {
         browser.seeText("#check-chain", "校验完整性");
         browser.click("#colours");
         browser.go("/");
-        browser.seeText("#broker-groups", "正常");
+        browser.seeText("#cluster", "运行中");
         browser.picture("overview-zh-dark");
         browser.choose("#language", "English");
-        browser.seeText("#broker-groups", "available");
+        browser.seeText("#cluster", "master");
     }
 
     @Test

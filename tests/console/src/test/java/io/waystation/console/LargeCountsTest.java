@@ -51,7 +51,7 @@ final class LargeCountsTest {
             (clicked.shadowRoot?.querySelector('a') ?? clicked).click();
             const look = () => {
               const found = [...document.querySelectorAll(`${grid} vaadin-grid-cell-content`)]
-                  .some(cell => cell.textContent.includes(text));
+                  .some(cell => cell.checkVisibility() && cell.textContent.includes(text));
               if (found) window.measured = performance.now() - start; else setTimeout(look, 1);
             };
             look();
@@ -136,7 +136,10 @@ final class LargeCountsTest {
         if (clicked.equals(FIND)) {
             browser.click(menu("messages"));
             browser.type("#topic", QUEUE);
-            browser.choose("#by", "The oldest");
+            browser.type("#offset", "invalid");
+            browser.click(FIND);
+            browser.seeTextGone("#messages", "message ");
+            browser.type("#offset", "");
             browser.until("the node knows that", () -> true);
         }
         Object unused = browser.script(CLICK, clicked, grid, text);

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Waystation;
 import io.waystation.system.client.ClientFailure;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
@@ -17,6 +19,7 @@ import io.waystation.system.client.PushOptions;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.wire.body.SubscriptionGroupConfig;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -30,9 +33,11 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Topics, consumer groups, messages and their backups in the console of one node; each test goes on
@@ -70,6 +75,9 @@ final class MessagingConsoleTest {
     void createsATopicThatClientsSee() {
         browser.go("/topics");
         browser.click("#create-topic");
+        browser.type("#topic-name", "no spaces");
+        browser.click("#submit");
+        browser.seeText("#topic-name", "letters, digits");
         browser.type("#topic-name", TOPIC);
         browser.type("#topic-queues", "3");
         browser.picture("create-topic");
@@ -117,7 +125,7 @@ final class MessagingConsoleTest {
         browser.type("#what", "key-7");
         browser.click("#find");
         browser.clickCell("#messages", "from the console");
-        browser.seeText("#detail", "brokerId");
+        browser.seeText("#detail", "Offset message id");
         browser.picture("messages");
         consumeAll();
         browser.click("#trace-message");
@@ -133,7 +141,7 @@ final class MessagingConsoleTest {
         browser.click("#find");
         browser.clickCell("#messages", "changed");
         browser.seeText("#detail", "colour = blue");
-        findsByIdAndByTime();
+        findsByIdAndByKey();
     }
 
     private void consumeAll() {
@@ -162,7 +170,9 @@ final class MessagingConsoleTest {
         browser.picture("dead-letters");
         browser.click("#resend-all");
         browser.click("#confirm");
-        browser.seeTold("Sent again: 1.");
+        browser.seeText("#resend-progress", "Messages resent: 1.");
+        browser.click("#close");
+        browser.seeText("#messages", "resent");
         assertEquals(List.of("fails at first", "fails at first"), node.bodies(FAILING));
     }
 
@@ -175,16 +185,17 @@ final class MessagingConsoleTest {
         }
     }
 
-    private void findsByIdAndByTime() {
+    private void findsByIdAndByKey() {
         String id = browser.text("#detail").replaceAll("(?s).*UNIQ_KEY = (\\w+).*", "$1");
-        browser.choose("#by", "Id");
+        browser.choose("#by", "Message id");
         browser.type("#what", id);
         browser.click("#find");
         browser.seeText("#messages", "key-7");
         browser.type("#what", "nonsense");
         browser.click("#find");
         browser.seeTextGone("#messages", "key-7");
-        browser.choose("#by", "The oldest");
+        browser.choose("#by", "Key");
+        browser.type("#what", "key-7");
         browser.click("#find");
         browser.seeText("#messages", "key-7");
     }
@@ -205,7 +216,7 @@ final class MessagingConsoleTest {
 
         assertNotEquals(Set.of(0L), committed());
         browser.clickCell("#groups", GROUP);
-        browser.seeText("#progress", TOPIC);
+
         browser.picture("groups");
         browser.click("#reset-offsets");
         browser.type("#reset-topic", TOPIC);
@@ -215,6 +226,46 @@ final class MessagingConsoleTest {
         browser.click("#submit");
         browser.seeGone("#preview");
         assertEquals(Set.of(0L), committed());
+    }
+
+    @Test
+    @Order(5)
+    @CarriesOut(
+            view = "Consumer group",
+            value = {"RESET_OFFSETS", "SEE_MESSAGES"})
+    void resetsToALocalTimeWithAnExactPreview() {
+        try (RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer());
+                PullConsumer consumer = client.pullConsumer("accounting");
+                Waystation own = Waystation.connect(ClientOptions.of(node.nameServer()))) {
+            own.admin().putGroup(new SubscriptionGroupConfig("accounting", 16));
+            Producer producer = client.producer("console-test");
+            IntStream.range(0, 34).forEach(i -> producer.send(Outgoing.of("invoices", "early")));
+            Instant target = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 1);
+            browser.until("the next second", () -> Instant.now().isAfter(target));
+            IntStream.range(0, 7).forEach(i -> producer.send(Outgoing.of("invoices", "late")));
+
+            browser.go("/groups/details?name=accounting");
+            browser.click("#reset-offsets");
+            browser.type("#reset-topic", "invoices");
+            browser.choose("#reset-kind", "Timestamp");
+            browser.seeText("#reset-time", Browser.ZONE.getId());
+            browser.typeTime("#reset-time", target);
+            browser.click("#submit");
+            browser.seeText("#reset-summary", "skipped: 34. Messages redelivered: 0.");
+
+            browser.click("#submit");
+            browser.seeText("#lag", "7");
+            assertEquals(
+                    34, consumer.queues("invoices").stream().mapToLong(consumer::committed).sum());
+
+            browser.click("#dead-letters");
+            browser.seeText("#messages", "No dead letters");
+            browser.type("#topic", "invoices");
+            browser.typeTime("#from", target);
+            browser.click("#find");
+            browser.seeText("#page-status", "1–7 of 7");
+            assertEquals("", browser.told());
+        }
     }
 
     /** Offsets in the queues of the topic, as a client of the group sees them. */
@@ -252,8 +303,8 @@ final class MessagingConsoleTest {
     @CarriesOut(view = "Overview", value = "SEE_CLUSTER")
     void overviewIsPushedWhatHappens() {
         browser.go("/");
-        browser.seeText("#group-count", "1");
-        browser.seeText("#broker-groups", "available");
+
+        browser.seeText("#group-count", "1/1");
         long before = browser.number("#stored");
         try (RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer())) {
             client.producer("console-test").send(Outgoing.of(TOPIC, "counted"));

@@ -23,7 +23,6 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.service.Operator;
 
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -79,7 +78,7 @@ public abstract class ConsoleView extends VerticalLayout
 
     /** Appends the name of the displayed object to the title. */
     final void setSubject(String name) {
-        title.setText(getTranslation(titleKey) + " " + name);
+        title.setText(getTranslation(titleKey) + " / " + name);
     }
 
     /** Shows what is there now; called when the view is opened and after each change. */
@@ -121,7 +120,7 @@ public abstract class ConsoleView extends VerticalLayout
 
     /** Runs an operation; if it fails, shows an error notification and returns false. */
     public final boolean attempt(Runnable work) {
-        return attempt(work, error -> notification(error).addThemeName("error"));
+        return attempt(work, ConsoleView::showError);
     }
 
     final boolean attempt(Runnable work, Consumer<String> onError) {
@@ -152,6 +151,11 @@ public abstract class ConsoleView extends VerticalLayout
 
     /** The same with something else to do when it has worked. */
     public final void inBackground(Runnable work, Runnable then) {
+        inBackground(work, then, ConsoleView::showError);
+    }
+
+    /** The same with a handler for the error message. */
+    public final void inBackground(Runnable work, Runnable then, Consumer<String> onError) {
         UI ui = UI.getCurrent();
         Thread unused =
                 Thread.ofVirtual()
@@ -159,7 +163,7 @@ public abstract class ConsoleView extends VerticalLayout
                         .start(
                                 () -> {
                                     Runnable outcome = outcome(work, then);
-                                    Future<?> unusedTold = ui.access(() -> attempt(outcome));
+                                    ui.accessLater(() -> attempt(outcome, onError), () -> {}).run();
                                 });
     }
 
@@ -185,6 +189,10 @@ public abstract class ConsoleView extends VerticalLayout
 
     public final void tell(String text) {
         notification(text).addThemeName("contrast");
+    }
+
+    private static void showError(String text) {
+        notification(text).addThemeName("error");
     }
 
     private static Notification notification(String text) {

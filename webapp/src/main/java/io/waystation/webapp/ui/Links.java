@@ -1,5 +1,8 @@
 package io.waystation.webapp.ui;
 
+import com.vaadin.flow.component.UI;
+import com.vaadin.flow.router.Location;
+
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
@@ -36,6 +39,12 @@ public final class Links {
 
     public static String messages(String topic) {
         return "messages?topic=" + encode(topic);
+    }
+
+    /** Navigates the current page to one of these URLs. */
+    public static void open(String url) {
+        Location location = new Location(url);
+        UI.getCurrent().navigate(location.getPath(), location.getQueryParameters());
     }
 
     private static String encode(String value) {

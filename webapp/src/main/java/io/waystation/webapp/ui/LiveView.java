@@ -1,14 +1,10 @@
 package io.waystation.webapp.ui;
 
-import com.vaadin.flow.component.AttachEvent;
-import com.vaadin.flow.component.DetachEvent;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.html.Paragraph;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.service.Operator;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Future;
 
@@ -22,7 +18,6 @@ public abstract class LiveView<T> extends ConsoleView {
     private static final long serialVersionUID = 1;
 
     private final Paragraph problem = new Paragraph();
-    private transient @Nullable Runnable stopTicking;
 
     public LiveView(String titleKey) {
         super(titleKey);
@@ -30,6 +25,7 @@ public abstract class LiveView<T> extends ConsoleView {
         problem.addClassName("problem");
         problem.setVisible(false);
         add(problem);
+        Ticker.whileAttached(this, this::tick);
     }
 
     /** Asks the cluster; outside of the session, since it can take its time. */
@@ -40,15 +36,6 @@ public abstract class LiveView<T> extends ConsoleView {
     @Override
     public final void refresh() {
         show(look(operator()));
-    }
-
-    @Override
-    protected void onAttach(AttachEvent event) {
-        Operator operator = CurrentUser.ifAny();
-        if (operator != null) {
-            UI ui = event.getUI();
-            stopTicking = Ticker.of(ui).every(() -> tick(ui, operator));
-        }
     }
 
     private void tick(UI ui, Operator operator) {
@@ -65,21 +52,13 @@ public abstract class LiveView<T> extends ConsoleView {
         }
     }
 
-    /** It stays as long as what is shown is old. */
-    private void tellProblem(ManagementException e) {
+    /** Shows an error above the data until the next successful refresh. */
+    protected final void tellProblem(ManagementException e) {
         if (e.reason() == ManagementException.Reason.NOT_SIGNED_IN) {
             CurrentUser.end();
         } else {
             problem.setText(ErrorMessages.text(this, e));
             problem.setVisible(true);
-        }
-    }
-
-    @Override
-    protected void onDetach(DetachEvent event) {
-        Runnable stop = stopTicking;
-        if (stop != null) {
-            stop.run();
         }
     }
 }

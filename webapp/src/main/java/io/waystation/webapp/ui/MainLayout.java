@@ -42,7 +42,12 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
         node.addClassName("node");
         HorizontalLayout right =
                 new HorizontalLayout(
-                        timeZone(), language(), colours(), account(operator), signOut());
+                        new AlarmIndicator(operator.alarms()),
+                        timeZone(),
+                        language(),
+                        colours(),
+                        account(operator),
+                        signOut());
         right.setAlignItems(FlexComponent.Alignment.CENTER);
         right.addClassName("right");
         addToNavbar(new DrawerToggle(), node, right);

@@ -1,16 +1,12 @@
 package io.waystation.webapp.ui;
 
 import com.vaadin.flow.component.grid.Grid;
-import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.data.provider.ListDataProvider;
-import com.vaadin.flow.data.value.ValueChangeMode;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The lines of a grid that change under the reader's eyes: one that is chosen stays chosen.
@@ -45,26 +41,6 @@ public final class Rows<T> extends ListDataProvider<T> {
     /** The line that is chosen in a grid, as it is now. */
     public Optional<T> chosenIn(Grid<T> grid) {
         return grid.asSingleSelect().getOptionalValue().flatMap(row -> find(name.apply(row)));
-    }
-
-    /** A field whose words must all occur in the name of a line. */
-    public TextField filter(String label) {
-        TextField field = new TextField();
-        field.setId("filter");
-        field.setPlaceholder(label);
-        field.setAriaLabel(label);
-        field.setClearButtonVisible(true);
-        field.setValueChangeMode(ValueChangeMode.LAZY);
-        field.addValueChangeListener(
-                event -> {
-                    String[] words = event.getValue().toLowerCase(Locale.ROOT).split("\\s+");
-                    setFilter(
-                            row -> {
-                                String text = name.apply(row).toLowerCase(Locale.ROOT);
-                                return Stream.of(words).allMatch(text::contains);
-                            });
-                });
-        return field;
     }
 
     /** As it is now. */

@@ -15,6 +15,7 @@ public final class TimeField extends DateTimePicker {
 
     public TimeField(String id, String labelKey) {
         setId(id);
+        setAutoOpen(false);
         setLabel(getTranslation(labelKey) + " (" + Formats.zone().getId() + ")");
         setStep(Duration.ofSeconds(1));
         setDatePlaceholder("yyyy-mm-dd");

@@ -60,4 +60,12 @@ public final class Alarms {
                             receiver -> receiver.tell(Map.of("text", TEXT, "event", "test")));
                 });
     }
+
+    /**
+     * Returns the number of active alarms. It skips the session check, so that polling does not
+     * keep an idle session alive.
+     */
+    public int count() {
+        return board.list().size();
+    }
 }

@@ -3,10 +3,13 @@ package io.waystation.management.connect;
 import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.MessageCount;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.log.MessageLimits;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.body.SubscriptionGroupConfig;
 import io.waystation.wire.body.TopicConfig;
@@ -27,6 +30,9 @@ import java.util.function.Supplier;
 
 /** The cluster as its clients see it. The client is made when it is first needed. Any thread. */
 public final class Cluster implements AutoCloseable {
+
+    /** The console's own client group. Its offsets mark the dead letters that were resent. */
+    public static final String CONSOLE_GROUP = "waystation-console";
 
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     private static final int CALL_MS_MAX = 5_000;
@@ -65,7 +71,11 @@ public final class Cluster implements AutoCloseable {
 
     /** All consumer groups, by name. */
     public List<ConsumerGroup> groups() {
-        return groups.now();
+        return groups.now().stream().filter(group -> !group.name().equals(CONSOLE_GROUP)).toList();
+    }
+
+    public boolean hasTopic(String name) {
+        return topics().stream().anyMatch(topic -> topic.name().equals(name));
     }
 
     /**
@@ -128,5 +138,12 @@ public final class Cluster implements AutoCloseable {
         if (made != null) {
             made.close();
         }
+    }
+
+    /** Opens a producer that accepts any message a broker can store. The caller closes it. */
+    public Producer producer() {
+        return client().producer(
+                        ProducerOptions.group(CONSOLE_GROUP)
+                                .messageBytesMax(MessageLimits.BODY_BYTES_MAX));
     }
 }

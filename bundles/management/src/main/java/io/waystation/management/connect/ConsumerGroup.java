@@ -3,6 +3,8 @@ package io.waystation.management.connect;
 import io.waystation.wire.body.SubscriptionGroupConfig;
 import io.waystation.wire.message.Names;
 
+import java.util.Optional;
+
 /**
  * A consumer group.
  *
@@ -11,6 +13,19 @@ import io.waystation.wire.message.Names;
  */
 public record ConsumerGroup(String name, int retriesMax, boolean mayConsume)
         implements Comparable<ConsumerGroup> {
+
+    public static final int NAME_CHARS_MAX = Names.GROUP_CHARS_MAX;
+
+    public static boolean isValidName(String name) {
+        return Names.groupProblem(name) == null;
+    }
+
+    /** Returns the group that owns a dead-letter topic, or empty for any other topic. */
+    public static Optional<String> ofDeadLetters(String topic) {
+        return Names.isDlqTopic(topic)
+                ? Optional.of(topic.substring(Names.DLQ_PREFIX.length()))
+                : Optional.empty();
+    }
 
     static ConsumerGroup of(SubscriptionGroupConfig config) {
         return new ConsumerGroup(

@@ -7,4 +7,7 @@ package io.waystation.management.connect;
  * @param perSecond so many are stored in a topic, or consumed by a group, on the average of ten
  *     seconds
  */
-public record Load(long messages, double perSecond) {}
+public record Load(long messages, double perSecond) {
+    /** Stands for a load that could not be read. */
+    public static final Load UNKNOWN = new Load(-1, -1);
+}

@@ -2,6 +2,7 @@ package io.waystation.management.connect;
 
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
+import io.waystation.wire.message.Names;
 
 /**
  * A topic as an operator declares it; on each broker group the same.
@@ -19,6 +20,8 @@ public record Topic(
         boolean ordered,
         boolean localFirst)
         implements Comparable<Topic> {
+
+    public static final int NAME_CHARS_MAX = Names.TOPIC_CHARS_MAX;
 
     static Topic of(TopicConfig config) {
         return new Topic(
@@ -50,5 +53,18 @@ public record Topic(
                 + ordered
                 + " localFirst="
                 + localFirst;
+    }
+
+    /** Returns false for system, retry, dead-letter, trace and reply topics. */
+    public static boolean isUserTopic(String topic) {
+        return !Names.isSystemTopic(topic)
+                && !Names.isRetryTopic(topic)
+                && !Names.isDlqTopic(topic)
+                && !topic.equals(Names.TRACE_TOPIC)
+                && !topic.endsWith("_" + Names.REPLY_SUFFIX);
+    }
+
+    public static boolean isValidName(String name) {
+        return Names.topicProblem(name) == null;
     }
 }

@@ -5,12 +5,15 @@ import io.waystation.client.Puller;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.ConsumerGroup;
 import io.waystation.management.connect.Load;
+import io.waystation.management.connect.Requests;
+import io.waystation.wire.Language;
 import io.waystation.wire.body.ClientConnection;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.SubscriptionGroupConfig;
@@ -19,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Consumer groups of the cluster, for one operator. Any thread. */
 public final class ConsumerGroups {
@@ -72,18 +76,70 @@ public final class ConsumerGroups {
                 });
     }
 
-    /** Its members that are connected: client id and address of each. */
-    public List<String> members(String group) {
-        return context.read(
-                SEE_GROUPS,
-                () ->
-                        cluster.admin().members(group).stream()
-                                .map(ConsumerGroups::describe)
-                                .toList());
+    /** A connected consumer; {@code language} is that of its client library. */
+    public record Member(String clientId, String address, String language) {}
+
+    /** A group that consumes a topic, with its lag in that topic. */
+    public record Subscriber(String group, long lag) {}
+
+    public Optional<ConsumerGroup> find(String name) {
+        return list().stream().filter(group -> group.name().equals(name)).findFirst();
     }
 
-    private static String describe(ClientConnection member) {
-        return member.clientId() + " (" + member.clientAddress() + ")";
+    @Endpoint(
+            route = "GET /groups/{name}/members",
+            action = "SEE_GROUPS",
+            summary = "Lists the connected members of a consumer group")
+    public List<Member> members(String group) {
+        return context.read(
+                SEE_GROUPS,
+                () -> cluster.admin().members(group).stream().map(ConsumerGroups::member).toList());
+    }
+
+    private static Member member(ClientConnection client) {
+        return new Member(
+                client.clientId(), client.clientAddress(), Language.name(client.language()));
+    }
+
+    @Endpoint(
+            route = "GET /groups/{name}/lag",
+            action = "SEE_GROUPS",
+            summary = "Lists the offsets and the time of the oldest unread message for each queue")
+    public List<QueueLag> lag(String group) {
+        return context.read(SEE_GROUPS, () -> Requests.map(progress(group), this::withAge));
+    }
+
+    private QueueLag withAge(QueueProgress progress) {
+        if (progress.lag() == 0) {
+            return new QueueLag(progress, -1);
+        }
+        MessageQueue queue =
+                new MessageQueue(progress.topic(), progress.brokerGroup(), progress.queue());
+        return new QueueLag(
+                progress,
+                cluster.client()
+                        .puller(Cluster.CONSOLE_GROUP)
+                        .storeTimeFrom(queue, progress.committed()));
+    }
+
+    @Endpoint(
+            route = "GET /topics/{name}/groups",
+            action = "SEE_GROUPS",
+            summary = "Lists the consumer groups of a topic with their lag")
+    public List<Subscriber> subscribers(String topic) {
+        List<String> groups =
+                context.read(SEE_GROUPS, () -> cluster.admin().consumerGroups(topic)).stream()
+                        .filter(group -> !group.equals(Cluster.CONSOLE_GROUP))
+                        .toList();
+        return Requests.map(
+                groups,
+                group ->
+                        new Subscriber(
+                                group,
+                                progress(group).stream()
+                                        .filter(queue -> queue.topic().equals(topic))
+                                        .mapToLong(QueueProgress::lag)
+                                        .sum()));
     }
 
     /** Makes a group on every broker group. */
@@ -124,18 +180,22 @@ public final class ConsumerGroups {
                 RESET_OFFSETS,
                 () -> {
                     Puller puller = cluster.client().puller(group);
-                    List<OffsetMove> moves = new ArrayList<>();
-                    for (MessageQueue queue : puller.queues(topic)) {
-                        moves.add(
-                                new OffsetMove(
-                                        topic,
-                                        queue.brokerName(),
-                                        queue.queueId(),
-                                        puller.committed(queue).orElse(-1),
-                                        offset(puller, queue, target)));
-                    }
-                    return moves;
+                    return Requests.map(puller.queues(topic), queue -> move(puller, queue, target));
                 });
+    }
+
+    private static OffsetMove move(Puller puller, MessageQueue queue, ResetTarget target) {
+        long committed = puller.committed(queue).orElse(-1);
+        long from = Math.max(0, committed);
+        long to = offset(puller, queue, target);
+        return new OffsetMove(
+                queue.topic(),
+                queue.brokerName(),
+                queue.queueId(),
+                committed,
+                to,
+                puller.count(queue, from, to),
+                puller.count(queue, to, from));
     }
 
     private static long offset(Puller puller, MessageQueue queue, ResetTarget target) {
@@ -159,13 +219,15 @@ public final class ConsumerGroups {
                 () -> {
                     if (!cluster.admin().members(group).isEmpty()) {
                         throw new ManagementException(
-                                Reason.CONFLICT, "Members are connected: stop them first");
+                                Reason.CONFLICT,
+                                "The group has connected members. Stop them first.");
                     }
                     Puller puller = cluster.client().puller(group);
                     for (OffsetMove move : moves) {
                         if (puller.committed(queue(move)).orElse(-1) != move.from()) {
                             throw new ManagementException(
-                                    Reason.CONFLICT, "The group has moved meanwhile: look again");
+                                    Reason.CONFLICT,
+                                    "The offsets have changed since the preview. Preview again.");
                         }
                     }
                     moves.forEach(move -> puller.commit(queue(move), move.to()));

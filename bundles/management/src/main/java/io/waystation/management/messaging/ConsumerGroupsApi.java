@@ -26,14 +26,6 @@ public record ConsumerGroupsApi(ConsumerGroups groups) {
         return groups.progress(name);
     }
 
-    @Endpoint(
-            route = "GET /groups/{name}/members",
-            action = "SEE_GROUPS",
-            summary = "Lists a group's connected consumers")
-    List<String> members(String name) {
-        return groups.members(name);
-    }
-
     @Endpoint(route = "POST /groups", action = "CREATE_GROUP", summary = "Creates a consumer group")
     void create(String name, @Default("16") int retriesMax) {
         groups.create(name, retriesMax);

@@ -1,7 +1,10 @@
 package io.waystation.management.messaging;
 
 import io.waystation.client.ReceivedMessage;
+import io.waystation.client.WaystationException;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -12,7 +15,8 @@ import java.util.Map;
  * @param id what its sender gave it
  * @param brokerId where the broker has it
  * @param tag empty: none
- * @param body as text where it is UTF-8, else as hexadecimal
+ * @param body as text where it is UTF-8, else as hexadecimal; empty, with {@code isText} false, if
+ *     it cannot be decompressed
  * @param isText whether the body is text
  */
 public record FoundMessage(
@@ -30,9 +34,9 @@ public record FoundMessage(
         boolean isText,
         Map<String, String> properties) {
 
-    static FoundMessage of(ReceivedMessage message) {
+    public static FoundMessage of(ReceivedMessage message) {
         String tag = message.tag();
-        BodyText body = BodyText.of(message.body());
+        BodyText body = decode(message);
         return new FoundMessage(
                 message.topic(),
                 message.queue().brokerName(),
@@ -47,5 +51,27 @@ public record FoundMessage(
                 body.text(),
                 body.isText(),
                 message.properties());
+    }
+
+    /** One unreadable body must not hide the other messages of a page. */
+    private static BodyText decode(ReceivedMessage message) {
+        try {
+            return BodyText.of(message.body());
+        } catch (WaystationException undecodable) {
+            return new BodyText("", false);
+        }
+    }
+
+    /**
+     * Returns the original bytes of the body.
+     *
+     * @throws IllegalArgumentException if the body could not be decompressed
+     */
+    public byte[] bodyBytes() {
+        if (!isText && body.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "The body of message " + id + " cannot be decompressed");
+        }
+        return isText ? body.getBytes(StandardCharsets.UTF_8) : HexFormat.of().parseHex(body);
     }
 }

@@ -48,7 +48,7 @@ public record MessageDraft(
     /**
      * @param original body of the message of which this is a copy
      */
-    Message message(byte[] original) {
+    public Message message(byte[] original) {
         Message message =
                 Message.of(topic, body == null ? original : body.getBytes(StandardCharsets.UTF_8));
         if (!tag.isEmpty()) {

@@ -2,16 +2,11 @@ package io.waystation.management.messaging;
 
 import io.waystation.client.Failure;
 import io.waystation.client.Producer;
-import io.waystation.client.ProducerOptions;
-import io.waystation.client.PullResult;
-import io.waystation.client.Puller;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.client.WaystationException;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
-import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.connect.Cluster;
 import io.waystation.wire.body.ConsumeOffset;
@@ -19,10 +14,7 @@ import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.message.Names;
 
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 /** Messages of the cluster, for one operator. Any thread. */
 public final class Messages {
@@ -32,14 +24,8 @@ public final class Messages {
 
     public static final Action SEE_MESSAGES = Action.of("SEE_MESSAGES", Role.VIEWER);
 
-    /** How many one search gives at most. */
+    /** The most messages that a key lookup returns from each broker group. */
     public static final int FOUND_MAX = 64;
-
-    /** Queues: an answer of each can be some MiB. */
-    private static final int READ_AT_ONCE = 8;
-
-    private static final String GROUP = "waystation-console";
-    private static final String SENDER = "waystation-console";
 
     private final ActionContext context;
     private final Cluster cluster;
@@ -57,40 +43,6 @@ public final class Messages {
     /** The newest with that key. */
     public List<FoundMessage> byKey(String topic, String key) {
         return found(() -> cluster.admin().messagesByKey(topic, key, FOUND_MAX));
-    }
-
-    /** The first that were stored at or after a time, the oldest first. */
-    public List<FoundMessage> since(String topic, long timeMs) {
-        return found(
-                () -> {
-                    Puller puller = cluster.client().puller(GROUP);
-                    return puller.queues(topic).stream()
-                            .gather(
-                                    Gatherers.mapConcurrent(
-                                            READ_AT_ONCE, queue -> from(puller, queue, timeMs)))
-                            .reduce(List.of(), Messages::oldest);
-                });
-    }
-
-    /** No more is kept than is shown, however many queues there are. */
-    private static List<ReceivedMessage> oldest(
-            List<ReceivedMessage> some, List<ReceivedMessage> more) {
-        return Stream.concat(some.stream(), more.stream())
-                .sorted(Comparator.comparingLong(ReceivedMessage::storedAtMs))
-                .limit(FOUND_MAX)
-                .toList();
-    }
-
-    /** With as few questions as can be: where the machine is busy each of them waits its turn. */
-    private static List<ReceivedMessage> from(Puller puller, MessageQueue queue, long timeMs) {
-        PullResult first = pull(puller, queue, timeMs == 0 ? 0 : puller.offsetAt(queue, timeMs));
-        return first.messages().isEmpty() && first.nextOffset() < first.maxOffset()
-                ? pull(puller, queue, first.nextOffset()).messages()
-                : first.messages();
-    }
-
-    private static PullResult pull(Puller puller, MessageQueue queue, long offset) {
-        return puller.pull(queue, offset, "*", FOUND_MAX, 0);
     }
 
     private interface Search {
@@ -144,7 +96,7 @@ public final class Messages {
                 SEND_MESSAGE,
                 new Change(message.topic(), "", message.describe()),
                 () -> {
-                    try (Producer producer = producer()) {
+                    try (Producer producer = cluster.producer()) {
                         return producer.send(message.message(new byte[0])).id();
                     }
                 });
@@ -161,44 +113,13 @@ public final class Messages {
                 RESEND_MESSAGE,
                 new Change(stored.brokerId(), "", copy.describe()),
                 () -> {
-                    try (Producer producer = producer()) {
+                    try (Producer producer = cluster.producer()) {
                         return resend(producer, stored, copy);
                     }
                 });
     }
 
     private String resend(Producer producer, FoundMessage stored, MessageDraft copy) {
-        return producer.send(copy.message(cluster.admin().message(stored.brokerId()).body())).id();
-    }
-
-    private Producer producer() {
-        return cluster.client().producer(ProducerOptions.group(SENDER));
-    }
-
-    /**
-     * Sends stored messages again as they are, one after the other.
-     *
-     * @throws ManagementException FAILED, with how many were sent before one could not be
-     */
-    public void resendAll(List<FoundMessage> stored) {
-        String topics = stored.stream().map(FoundMessage::topic).distinct().toList().toString();
-        context.change(
-                RESEND_MESSAGE,
-                new Change(topics, "", "messages=" + stored.size()),
-                () -> {
-                    int sent = 0;
-                    try (Producer producer = producer()) {
-                        for (FoundMessage message : stored) {
-                            String unused = resend(producer, message, MessageDraft.copyOf(message));
-                            sent++;
-                        }
-                    } catch (WaystationException e) {
-                        throw new ManagementException(
-                                Reason.FAILED,
-                                "%d of %d were sent, then: %s"
-                                        .formatted(sent, stored.size(), e.getMessage()),
-                                e);
-                    }
-                });
+        return producer.send(copy.message(stored.bodyBytes())).id();
     }
 }

@@ -15,7 +15,6 @@ import io.waystation.management.connect.Load;
 import io.waystation.management.connect.Topic;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
-import io.waystation.wire.message.Names;
 
 import java.util.Collection;
 import java.util.List;
@@ -35,7 +34,7 @@ public final class Topics {
     public static final Action DELETE_TOPIC =
             Action.of("DELETE_TOPIC", Role.OPERATOR).previewedBy(Role.VIEWER);
 
-    private static final int QUEUES_MAX = 1024;
+    public static final int QUEUES_MAX = 1024;
 
     private final ActionContext context;
     private final Cluster cluster;
@@ -59,7 +58,7 @@ public final class Topics {
                 SEE_TOPICS,
                 () ->
                         cluster.topics().stream()
-                                .filter(topic -> all || isUsers(topic.name()))
+                                .filter(topic -> all || Topic.isUserTopic(topic.name()))
                                 .toList());
     }
 
@@ -175,7 +174,7 @@ public final class Topics {
                 DELETE_TOPIC,
                 new Change(name, "", ""),
                 () -> {
-                    if (!isUsers(name) || current(name).isEmpty()) {
+                    if (!Topic.isUserTopic(name) || current(name).isEmpty()) {
                         throw new ManagementException(
                                 Reason.NOT_FOUND, "There is no topic " + name);
                     }
@@ -195,7 +194,7 @@ public final class Topics {
 
     /** The same for all topics; what is left to be consumed is not looked at. */
     public List<TopicMove> previewSpread(Set<String> groups) {
-        return context.read(SEE_TOPICS, () -> spread(groups).plan(Topics::isUsers));
+        return context.read(SEE_TOPICS, () -> spread(groups).plan(Topic::isUserTopic));
     }
 
     /**
@@ -221,7 +220,7 @@ public final class Topics {
     }
 
     private static void checkName(String topic) {
-        if (!isUsers(topic)) {
+        if (!Topic.isUserTopic(topic)) {
             throw new ManagementException(Reason.INVALID, "That name is the system's own");
         }
     }
@@ -247,13 +246,5 @@ public final class Topics {
             throw new ManagementException(
                     Reason.INVALID, "A topic has 1 to " + QUEUES_MAX + " queues");
         }
-    }
-
-    private static boolean isUsers(String topic) {
-        return !Names.isSystemTopic(topic)
-                && !Names.isRetryTopic(topic)
-                && !Names.isDlqTopic(topic)
-                && !topic.equals(Names.TRACE_TOPIC)
-                && !topic.endsWith("_" + Names.REPLY_SUFFIX);
     }
 }

@@ -17,6 +17,16 @@ public final class History {
         this.store = store;
     }
 
+    /** Returns the sampled lag and rate of all consumer groups, ranked by lag. */
+    public LoadTable groupLoads() {
+        return context.read(ClusterStatus.SEE_CLUSTER, store.traffic()::groups);
+    }
+
+    /** Returns the sampled size and rate of all user topics, ranked by rate. */
+    public LoadTable topicLoads() {
+        return context.read(ClusterStatus.SEE_CLUSTER, store.traffic()::topics);
+    }
+
     /** When the newest step of {@link #read} ends, ms since 1970: there is nothing new before. */
     public long endMs(Period period) {
         return context.read(ClusterStatus.SEE_CLUSTER, () -> newestEndMs(period));

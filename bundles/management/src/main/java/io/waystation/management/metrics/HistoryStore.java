@@ -40,6 +40,7 @@ public final class HistoryStore implements AutoCloseable {
     private static final long WRITE_DELAY_MS = TimeUnit.MINUTES.toMillis(1);
 
     private final H2Database database;
+    private final TrafficSamples traffic = new TrafficSamples();
     private final Map<Resolution, Long> newest = new EnumMap<>(Resolution.class);
     private Set<Series> layout = Set.of();
     private long layoutId;
@@ -50,6 +51,13 @@ public final class HistoryStore implements AutoCloseable {
             newest.put(each, number("select max(at_ms) from " + each.table()));
         }
         layoutId = number("select max(id) from layout");
+    }
+
+    /**
+     * Returns the latest samples of all topics and consumer groups, which are kept in memory only.
+     */
+    public TrafficSamples traffic() {
+        return traffic;
     }
 
     private long number(String sql) {

@@ -17,7 +17,13 @@ public enum Measure {
     /** Percent of a node's disk in use. */
     DISK(true),
     /** Percent in use of the memory that a node's Java may have. */
-    HEAP(true);
+    HEAP(true),
+    /** Messages delivered to a consumer group per second. */
+    GROUP_OUT(false),
+    /** Messages stored in a topic per second. */
+    TOPIC_IN(false),
+    /** Messages retained in a topic. */
+    TOPIC_MESSAGES(true);
 
     private final boolean showsPeak;
 

@@ -24,6 +24,8 @@ import io.waystation.management.auth.Sessions;
 import io.waystation.management.auth.Users;
 import io.waystation.management.backup.BackupRuns;
 import io.waystation.management.backup.Backups;
+import io.waystation.management.browse.BulkResend;
+import io.waystation.management.browse.MessageBrowser;
 import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.RestartCoordinator;
@@ -308,6 +310,14 @@ public final class Operator {
 
     public Messages messages() {
         return messages;
+    }
+
+    public MessageBrowser messageBrowser() {
+        return new MessageBrowser(context, cluster);
+    }
+
+    public BulkResend bulkResend() {
+        return new BulkResend(context, cluster);
     }
 
     public JmsManagement jms() {

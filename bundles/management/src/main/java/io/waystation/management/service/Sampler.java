@@ -1,6 +1,5 @@
 package io.waystation.management.service;
 
-import io.waystation.client.Admin;
 import io.waystation.client.WaystationException;
 import io.waystation.management.ManagementException;
 import io.waystation.management.alert.Alarm;
@@ -13,17 +12,15 @@ import io.waystation.management.alert.Notifier;
 import io.waystation.management.backup.LastBackups;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.Cluster;
-import io.waystation.management.connect.ConsumerGroup;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.ReplicaFacts;
 import io.waystation.management.metrics.HistoryStore;
-import io.waystation.management.metrics.Measure;
 import io.waystation.management.metrics.Measurements;
 import io.waystation.management.metrics.Resolution;
 import io.waystation.management.metrics.Series;
+import io.waystation.management.metrics.TrafficSamples;
 import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.state.KeyValueCache;
-import io.waystation.wire.body.ConsumeOffset;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,11 +44,6 @@ final class Sampler implements AutoCloseable {
     private static final long STEP_MS = Resolution.FINE.stepMs();
     private static final long CLOSE_S_MAX = 10;
 
-    /** Each consumer group takes a request of its own. */
-    private static final long BACKLOGS_EVERY_MS = TimeUnit.MINUTES.toMillis(1);
-
-    private static final int CONSUMER_GROUPS_MAX = 100;
-
     private final Cluster cluster;
     private final GroupReader reader;
     private final HistoryStore store;
@@ -62,13 +54,12 @@ final class Sampler implements AutoCloseable {
     private final Monitoring monitoring;
     private final InstantSource clock;
     private final Measurements measurements = new Measurements();
-    private final Map<Series, Double> backlogs = new HashMap<>();
+    private final TrafficSamples traffic;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(
                     task -> Thread.ofPlatform().daemon().name("history").unstarted(task));
     private List<BrokerGroup> groups = List.of();
-    private int unmeasuredGroups;
-    private long backlogsMs;
+
     private long sampledMs;
 
     Sampler(
@@ -84,6 +75,7 @@ final class Sampler implements AutoCloseable {
         this.cluster = cluster;
         this.reader = reader;
         this.store = store;
+        this.traffic = store.traffic();
         this.board = board;
         this.settings = settings;
         this.notifiers = notifiers;
@@ -110,14 +102,11 @@ final class Sampler implements AutoCloseable {
         try {
             look(nowMs);
             sampledMs = nowMs;
-            if (nowMs - backlogsMs >= BACKLOGS_EVERY_MS) {
-                readBacklogs();
-                backlogsMs = nowMs;
-            }
+            traffic.poll(cluster);
         } catch (WaystationException | ManagementException e) {
-            LOG.debug("Not all was measured: {}", e.toString());
+            LOG.debug("Failed to sample the cluster: {}", e.toString());
         } catch (RuntimeException e) {
-            LOG.error("Not all was measured", e);
+            LOG.error("Failed to sample the cluster", e);
         }
     }
 
@@ -133,17 +122,24 @@ final class Sampler implements AutoCloseable {
             return;
         }
         Map<Series, Double> values = measurements.take(nowMs, said);
-        values.putAll(backlogs);
+        Map<Series, Double> charted = new HashMap<>(values);
+        traffic.addCharted(charted);
+        values.putAll(traffic.backlogs());
         board.collect(nowMs, said);
         tell(nowMs, find(nowMs, said, values));
         publish(nowMs, said);
-        store.add(nowMs, values);
+        store.add(nowMs, charted);
     }
 
     private void publish(long nowMs, Map<String, List<ReplicaFacts>> said) {
         monitoring.update(
                 new Monitoring.Sample(
-                        nowMs, groups, said, Map.copyOf(backlogs), unmeasuredGroups, board.list()));
+                        nowMs,
+                        groups,
+                        said,
+                        traffic.backlogs(),
+                        traffic.omittedGroups(),
+                        board.list()));
     }
 
     private void tell(long nowMs, Map<Cause, Long> found) {
@@ -166,27 +162,6 @@ final class Sampler implements AutoCloseable {
         found.putAll(LastBackups.find(settings.now(), groups, nowMs));
         found.putAll(Certificates.find(settings.now(), nowMs));
         return found;
-    }
-
-    private void readBacklogs() {
-        Admin admin = cluster.admin();
-        Map<Series, Double> read = new HashMap<>();
-        List<ConsumerGroup> all = cluster.groups();
-        unmeasuredGroups = Math.max(0, all.size() - CONSUMER_GROUPS_MAX);
-        for (ConsumerGroup group : all.stream().limit(CONSUMER_GROUPS_MAX).toList()) {
-            var queues = admin.progress(group.name()).values();
-            if (!queues.isEmpty()) {
-                read.put(
-                        new Series(Measure.BACKLOG, group.name()),
-                        queues.stream().mapToDouble(Sampler::backlog).sum());
-            }
-        }
-        backlogs.clear();
-        backlogs.putAll(read);
-    }
-
-    private static double backlog(ConsumeOffset queue) {
-        return Math.max(0, queue.brokerOffset() - queue.consumerOffset());
     }
 
     @Override

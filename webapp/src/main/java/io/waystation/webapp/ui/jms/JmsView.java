@@ -91,7 +91,6 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
         column(destinations, "scheduled", JmsDestination::scheduled);
         column(destinations, "consumers", JmsDestination::consumers);
         column(destinations, "rocketmqTopic", JmsDestination::rocketmqTopic);
-        addToBar(destinationRows.filter(getTranslation("filter.name")));
         action(
                 JmsManagement.PUT_JMS_DESTINATION,
                 "jms-create-queue",

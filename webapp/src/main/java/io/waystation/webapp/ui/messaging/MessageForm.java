@@ -4,8 +4,6 @@ import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.component.textfield.TextField;
 
-import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.messaging.MessageDraft;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
@@ -47,10 +45,7 @@ final class MessageForm {
         properties.setId("send-properties");
         properties.setLabel(view.getTranslation("messages.properties"));
         properties.setHelperText(view.getTranslation("messages.propertiesHelp"));
-        properties.setValue(
-                draft.properties().entrySet().stream()
-                        .map(property -> property.getKey() + " = " + property.getValue())
-                        .collect(Collectors.joining("\n")));
+        properties.setValue(lines(draft.properties()));
         body.setId("send-body");
         body.setLabel(view.getTranslation("messages.body"));
         body.setMaxHeight("12rem");
@@ -75,9 +70,24 @@ final class MessageForm {
         new Form(view, title)
                 .wide()
                 .with(names, properties, body)
+                .require(topic)
+                .check(
+                        properties,
+                        () ->
+                                properties
+                                        .getValue()
+                                        .lines()
+                                        .allMatch(line -> line.isBlank() || line.contains("=")),
+                        "messages.propertiesHelp")
                 .open(
                         "button.send",
                         () -> view.tell(view.getTranslation("messages.sent", send.apply(draft()))));
+    }
+
+    static String lines(Map<String, String> properties) {
+        return properties.entrySet().stream()
+                .map(property -> property.getKey() + " = " + property.getValue())
+                .collect(Collectors.joining("\n"));
     }
 
     private MessageDraft draft() {
@@ -99,10 +109,7 @@ final class MessageForm {
                 .forEach(
                         line -> {
                             int at = line.indexOf('=');
-                            if (at < 0) {
-                                throw new ManagementException(
-                                        Reason.INVALID, "A property is name = value, not " + line);
-                            }
+
                             own.put(line.substring(0, at).strip(), line.substring(at + 1).strip());
                         });
         return own;

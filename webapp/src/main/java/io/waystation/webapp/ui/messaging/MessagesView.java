@@ -1,34 +1,49 @@
 package io.waystation.webapp.ui.messaging;
 
+import com.vaadin.flow.component.UI;
+import com.vaadin.flow.component.button.Button;
+import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.grid.Grid;
-import com.vaadin.flow.component.html.Pre;
+import com.vaadin.flow.component.html.Anchor;
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.icon.VaadinIcon;
-import com.vaadin.flow.component.orderedlayout.FlexComponent;
-import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
-import com.vaadin.flow.component.select.Select;
-import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.function.ValueProvider;
 import com.vaadin.flow.router.AfterNavigationEvent;
 import com.vaadin.flow.router.AfterNavigationObserver;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.messaging.Delivery;
+import io.waystation.management.ManagementException;
+import io.waystation.management.browse.BulkResend;
+import io.waystation.management.browse.MessageBrowser;
+import io.waystation.management.browse.MessagePage;
+import io.waystation.management.browse.MessageSummary;
+import io.waystation.management.connect.ConsumerGroup;
 import io.waystation.management.messaging.FoundMessage;
 import io.waystation.management.messaging.MessageDraft;
 import io.waystation.management.messaging.Messages;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.ErrorMessages;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
+import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.Status;
+import io.waystation.webapp.ui.Ticker;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** Finds messages, shows them, sends. */
+/** The message browser: searches, pages through, tails, exports and resends a topic's messages. */
 @Route(value = "messages", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.MESSAGING,
@@ -36,175 +51,294 @@ import java.util.stream.Collectors;
         icon = VaadinIcon.ENVELOPE_O,
         title = "messages.title")
 public final class MessagesView extends ConsoleView implements AfterNavigationObserver {
-
     private static final long serialVersionUID = 1;
+    private static final int PAGE_SIZE = 50;
 
-    /** Query parameter: whose oldest messages are to be shown. */
-    static final String TOPIC = "topic";
+    /** Where a page starts, and how many messages the pages before it cover. */
+    private record Position(String cursor, long scanned) {}
 
-    /** Ways to find some. */
-    enum By {
-        KEY,
-        ID,
-        LAST_HOUR,
-        OLDEST
-    }
+    private final MessageSearchForm form = new MessageSearchForm(this, this::search);
+    private final Rows<MessageSummary> rows =
+            new Rows<>(row -> row.brokerGroup() + "/" + row.queue() + "/" + row.offset());
+    private final Grid<MessageSummary> grid = new Grid<>(rows);
+    private final MessagePane pane = new MessagePane();
+    private final Checkbox live = new Checkbox(getTranslation("messages.live"));
+    private final Anchor export = new Anchor();
+    private final Span status = new Span();
+    private final Button previous = button("previous-page", () -> showPage(this.pageIndex - 1));
+    private final Button next = button("next-page", () -> showPage(this.pageIndex + 1));
+    private final Button resendAll;
+    private final transient List<Position> positions = new ArrayList<>();
+    private int pageIndex;
+    private String topic = "";
 
-    private final TextField topic = new TextField(getTranslation("topics.name"));
-    private final Select<By> by = new Select<>();
-    private final TextField what = new TextField(getTranslation("messages.what"));
-    private final Grid<FoundMessage> grid = new Grid<>();
-    private final Pre detail = new Pre();
+    /** The scan on display; null after an index lookup. */
+    private transient volatile MessageBrowser.@Nullable Selection selection;
+
+    private volatile boolean isTailing;
 
     public MessagesView() {
         super("messages.title");
-        topic.setId("topic");
-        what.setId("what");
-        by.setId("by");
-        by.setLabel(getTranslation("messages.by"));
-        by.setItems(By.values());
-        by.setItemLabelGenerator(way -> getTranslation("messages.by." + way));
-        by.setValue(By.KEY);
-        HorizontalLayout search = new HorizontalLayout(topic, by, what, button("find", this::find));
-        search.setAlignItems(FlexComponent.Alignment.BASELINE);
-        configureGrid();
-        detail.setId("detail");
-        detail.addClassName("detail");
+        live.setId("live");
+        live.addValueChangeListener(event -> setTailing(event.getValue()));
+        export.setId("export-json");
+        export.setText(getTranslation("button.export-json"));
+        status.setId("page-status");
+        addToBar(live, export);
         action(Messages.SEND_MESSAGE, "send-message", this::send);
-        action(Messages.SEE_MESSAGES, "trace-message", this::trace);
-        action(Messages.RESEND_MESSAGE, "resend-message", this::resend);
-        action(Messages.RESEND_MESSAGE, "resend-all", this::resendAll);
-        widen(grid);
-        add(search, grid, detail);
+        action(
+                Messages.SEE_MESSAGES,
+                "trace-message",
+                () ->
+                        withChosen(
+                                grid,
+                                row ->
+                                        pane.showTrace(
+                                                operator().messages().deliveries(load(row)))));
+        action(
+                Messages.RESEND_MESSAGE,
+                "resend-message",
+                () -> withChosen(grid, row -> resend(load(row))));
+        resendAll = action(Messages.RESEND_MESSAGE, "resend-all", this::resendAll);
+        configureGrid();
+        Div results = new Div(grid, pane);
+        results.addClassName("results");
+        Div pager = new Div(status, previous, next);
+        pager.addClassName("pager");
+        add(form, results, pager);
+        clear();
+        Ticker.whileAttached(this, this::tail);
     }
 
     private void configureGrid() {
         grid.setId("messages");
-        grid.addColumn(message -> message.brokerGroup() + "/" + message.queue())
-                .setHeader(getTranslation("groups.queue"));
-        grid.addColumn(FoundMessage::offset).setHeader(getTranslation("messages.offset"));
-        grid.addColumn(message -> Instant.ofEpochMilli(message.storedAtMs()).toString())
-                .setHeader(getTranslation("messages.stored"));
-        grid.addColumn(FoundMessage::tag).setHeader(getTranslation("messages.tag"));
-        grid.addColumn(message -> String.join(" ", message.keys()))
-                .setHeader(getTranslation("messages.keys"));
-        grid.addColumn(message -> beginning(message.body()))
-                .setHeader(getTranslation("messages.body"));
-        grid.asSingleSelect().addValueChangeListener(event -> showDetail(event.getValue()));
+        grid.addComponentColumn(
+                        row ->
+                                row.resent()
+                                        ? Status.OK.badge(getTranslation("messages.isResent"))
+                                        : Status.WARNING.badge(
+                                                getTranslation("messages.isPending")))
+                .setKey("state")
+                .setHeader(getTranslation("overview.state"))
+                .setFlexGrow(0);
+        column("messages.stored", row -> Formats.preciseTime(row.storedAtMs()), "11.5rem");
+        column("groups.queue", row -> row.brokerGroup() + "/" + row.queue(), "6rem");
+        column("messages.offset", row -> Formats.number(row.offset()), "6rem");
+        column("messages.tag", MessageSummary::tag, "5rem");
+        column("messages.keys", row -> String.join(" ", row.keys()), "7rem");
+        column("messages.body", MessageSummary::preview, "4rem")
+                .setFlexGrow(1)
+                .setPartNameGenerator(row -> "code");
+        grid.addSelectionListener(
+                event -> {
+                    pane.setVisible(false);
+                    event.getFirstSelectedItem()
+                            .ifPresent(row -> attempt(() -> pane.show(load(row))));
+                });
     }
 
-    private void showDetail(@Nullable FoundMessage message) {
-        if (message == null) {
-            detail.setText("");
+    private Grid.Column<MessageSummary> column(
+            String headerKey, ValueProvider<MessageSummary, String> value, String width) {
+        return grid.addColumn(value)
+                .setHeader(getTranslation(headerKey))
+                .setWidth(width)
+                .setFlexGrow(0)
+                .setResizable(true);
+    }
+
+    private FoundMessage load(MessageSummary row) {
+        return operator()
+                .messageBrowser()
+                .message(topic, row.brokerGroup(), row.queue(), row.offset());
+    }
+
+    private void clear() {
+        selection = null;
+        grid.deselectAll();
+        rows.show(List.of());
+        status.setText("");
+        export.setVisible(false);
+        Stream.of(previous, next, resendAll).forEach(button -> button.setEnabled(false));
+        boolean hasDeadLetters = ConsumerGroup.ofDeadLetters(topic).isPresent();
+        grid.getColumnByKey("state").setVisible(hasDeadLetters);
+        grid.setEmptyStateText(
+                getTranslation(
+                        topic.isEmpty()
+                                ? "messages.chooseTopic"
+                                : hasDeadLetters ? "messages.noDeadLetters" : "messages.none"));
+    }
+
+    private void search() {
+        topic = form.topic();
+        clear();
+        if (!form.validate()) {
             return;
         }
-        StringBuilder text = new StringBuilder();
-        text.append(message.isText() ? "" : getTranslation("messages.hex") + "\n")
-                .append(message.body())
-                .append("\n\n");
-        message.properties()
-                .forEach(
-                        (name, value) ->
-                                text.append(name).append(" = ").append(value).append('\n'));
-        text.append("brokerId = ").append(message.brokerId());
-        detail.setText(text.toString());
+        if (form.mode() != MessageSearchForm.Mode.NEWEST) {
+            live.setValue(false);
+        }
+        if (form.isScan()) {
+            MessageBrowser browser = operator().messageBrowser();
+            MessageBrowser.Selection found = browser.select(form.query());
+            showFirstPage(found, browser.page(found.query(), found.cursor(), PAGE_SIZE));
+        } else {
+            lookUp();
+        }
+        export.setVisible(true);
     }
 
-    private void find() {
+    private void lookUp() {
         Messages messages = operator().messages();
-        String name = topic.getValue().strip();
-        String wanted = what.getValue().strip();
         List<FoundMessage> found =
-                switch (by.getValue()) {
-                    case KEY -> messages.byKey(name, wanted);
-                    case ID -> messages.byId(name, wanted);
-                    case LAST_HOUR ->
-                            messages.since(
-                                    name, Instant.now().minus(Duration.ofHours(1)).toEpochMilli());
-                    case OLDEST -> messages.since(name, 0);
-                };
-        grid.setItems(found);
-        if (found.isEmpty()) {
-            tell(getTranslation("messages.none"));
+                form.mode() == MessageSearchForm.Mode.KEY
+                        ? messages.byKey(topic, form.text())
+                        : messages.byId(topic, form.text());
+        rows.show(operator().messageBrowser().summarize(topic, found));
+        status.setText(getTranslation("messages.lookedUp." + form.mode(), found.size()));
+        export.setHref(new MessageExport(found::forEach));
+    }
+
+    private void showFirstPage(MessageBrowser.Selection found, MessagePage page) {
+        MessageBrowser browser = operator().messageBrowser();
+        selection = found;
+        positions.clear();
+        positions.add(new Position(found.cursor(), 0));
+        export.setHref(new MessageExport(sink -> browser.export(found, sink)));
+        resendAll.setEnabled(found.messages() > 0);
+        show(found, 0, page);
+    }
+
+    private void showPage(int index) {
+        MessageBrowser.Selection current = Objects.requireNonNull(selection);
+        live.setValue(false);
+        grid.deselectAll();
+        show(
+                current,
+                index,
+                operator()
+                        .messageBrowser()
+                        .page(current.query(), positions.get(index).cursor, PAGE_SIZE));
+        grid.scrollToStart();
+    }
+
+    private void show(MessageBrowser.Selection current, int index, MessagePage page) {
+        long before = positions.get(index).scanned;
+        long end = before + page.scanned();
+        pageIndex = index;
+        positions.subList(index + 1, positions.size()).clear();
+        positions.add(new Position(page.next(), end));
+        rows.show(page.messages());
+        previous.setEnabled(index > 0);
+        next.setEnabled(!page.next().isEmpty());
+        String key =
+                !current.query().filtersContent()
+                        ? "messages.page"
+                        : next.isEnabled() ? "messages.searchedSome" : "messages.searched";
+        status.setText(
+                page.scanned() == 0
+                        ? ""
+                        : getTranslation(
+                                key, before + 1, end, current.messages(), page.messages().size()));
+    }
+
+    private void setTailing(boolean on) {
+        isTailing = on;
+        if (on) {
+            form.followNewest();
+            attempt(this::search);
+        }
+    }
+
+    private void tail(UI ui, Operator operator) {
+        MessageBrowser.Selection current = selection;
+        if (!isTailing || current == null) {
+            return;
+        }
+        try {
+            MessageBrowser.Selection latest = operator.messageBrowser().select(current.query());
+            if (!latest.equals(current)) {
+                MessagePage page =
+                        operator.messageBrowser().page(latest.query(), latest.cursor(), PAGE_SIZE);
+                Future<?> unused =
+                        ui.access(
+                                () -> {
+                                    if (isTailing && current.equals(selection)) {
+                                        showFirstPage(latest, page);
+                                    }
+                                });
+            }
+        } catch (ManagementException e) {
+            Future<?> unused = ui.access(() -> status.setText(ErrorMessages.text(this, e)));
         }
     }
 
     private void send() {
-        new MessageForm(this, new MessageDraft(topic.getValue(), "", List.of(), Map.of(), ""), "")
+        new MessageForm(this, new MessageDraft(form.topic(), "", List.of(), Map.of(), ""), "")
                 .open(getTranslation("button.send-message"), operator().messages()::send);
     }
 
-    /** As it was, or changed before. */
-    private void resend() {
-        withChosen(
-                grid,
-                message -> {
-                    MessageDraft copy = MessageDraft.copyOf(message);
-                    MessageForm form =
-                            message.isText()
-                                    ? new MessageForm(this, copy, message.body())
-                                    : new MessageForm(this, copy, "").withoutBody();
-                    form.open(
-                            getTranslation("messages.resend"),
-                            changed -> operator().messages().resend(message, changed));
-                });
+    private void resend(FoundMessage message) {
+        MessageDraft copy = MessageDraft.copyOf(message);
+        MessageForm editor =
+                message.isText()
+                        ? new MessageForm(this, copy, message.body())
+                        : new MessageForm(this, copy, "").withoutBody();
+        editor.open(
+                getTranslation(
+                        ConsumerGroup.ofDeadLetters(topic).isPresent()
+                                ? "messages.resendUnmarked"
+                                : "messages.resend"),
+                edited -> operator().messages().resend(message, edited));
     }
 
     private void resendAll() {
-        Operator operator = operator();
-        List<FoundMessage> all = grid.getListDataView().getItems().toList();
-        confirm(
-                getTranslation("messages.resendAll", all.size()),
-                getTranslation("messages.resendHelp"),
-                () ->
-                        inBackground(
-                                () -> operator.messages().resendAll(all),
-                                getTranslation("messages.resent", all.size())));
+        MessageBrowser.Selection current = Objects.requireNonNull(selection);
+        BulkResend resend = operator().bulkResend();
+        Optional<String> group = ConsumerGroup.ofDeadLetters(topic);
+        if (group.isEmpty() || !current.query().selectsAll()) {
+            confirmResend(
+                    current.query().filtersContent()
+                            ? "messages.resendMatches"
+                            : "messages.resendAll",
+                    group.isEmpty() ? "messages.resendHelp" : "messages.resendFilteredHelp",
+                    current.messages(),
+                    progress -> resend.resendAll(current, progress));
+        } else {
+            confirmResend(
+                    "messages.resendPending",
+                    "messages.resendPendingHelp",
+                    resend.countDeadLetters(group.get()).pending(),
+                    progress -> resend.resendDeadLetters(group.get(), progress));
+        }
     }
 
-    private void trace() {
-        withChosen(
-                grid,
-                message -> {
-                    showDetail(message);
-                    String deliveries =
-                            operator().messages().deliveries(message).stream()
-                                    .map(this::describe)
-                                    .collect(Collectors.joining("\n"));
-                    detail.setText(
-                            (deliveries.isEmpty() ? getTranslation("trace.none") : deliveries)
-                                    + "\n\n"
-                                    + detail.getText());
-                });
+    private void confirmResend(
+            String questionKey, String helpKey, long total, Consumer<BulkResend.Progress> resend) {
+        if (total == 0) {
+            tell(getTranslation("messages.nothingPending"));
+        } else {
+            confirm(
+                    getTranslation(questionKey, total),
+                    getTranslation(helpKey),
+                    () -> new ResendDialog(total).run(this, resend));
+        }
     }
 
-    private String describe(Delivery delivery) {
-        return getTranslation(
-                delivery.isDead()
-                        ? "trace.dead"
-                        : delivery.isConsumed() ? "trace.consumed" : "trace.waits",
-                delivery.group(),
-                delivery.retries());
-    }
-
-    /** Shows what a topic has, as other views ask for it. */
     @Override
     public void afterNavigation(AfterNavigationEvent event) {
-        event.getLocation()
-                .getQueryParameters()
-                .getSingleParameter(TOPIC)
-                .ifPresent(
-                        name -> {
-                            topic.setValue(name);
-                            by.setValue(By.OLDEST);
-                            attempt(this::find);
-                        });
+        attempt(
+                () ->
+                        form.open(
+                                operator(),
+                                event.getLocation()
+                                        .getQueryParameters()
+                                        .getSingleParameter("topic")));
     }
 
     @Override
     public void refresh() {
-        if (!topic.isEmpty() && !what.isEmpty()) {
-            find();
+        if (!form.topic().isEmpty()) {
+            search();
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.waystation.webapp.ui.messaging;
 
+import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.checkbox.Checkbox;
-import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextField;
@@ -10,7 +10,9 @@ import com.vaadin.flow.router.Route;
 import io.waystation.management.connect.Topic;
 import io.waystation.management.messaging.Topics;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.Rows;
@@ -31,22 +33,26 @@ public final class TopicsView extends ConsoleView {
     private static final int QUEUES = 8;
 
     private final Rows<Topic> rows = new Rows<>(Topic::name);
-    private final Grid<Topic> grid = new Grid<>(rows);
+    private final DataGrid<Topic> grid = new DataGrid<>(rows);
+    private final TrafficColumns<Topic> traffic =
+            new TrafficColumns<>(
+                    grid, Topic::name, (operator, names) -> operator.topics().loads(names));
     private final Checkbox all = new Checkbox(getTranslation("topics.all"));
 
     public TopicsView() {
         super("topics.title");
         grid.setId("topics");
-        grid.addColumn(Topic::name).setHeader(getTranslation("topics.name")).setSortable(true);
-        grid.addColumn(Topic::readQueues).setHeader(getTranslation("topics.readQueues"));
-        grid.addColumn(Topic::writeQueues).setHeader(getTranslation("topics.writeQueues"));
-        grid.addColumn(topic -> yes(topic.readable())).setHeader(getTranslation("topics.readable"));
-        grid.addColumn(topic -> yes(topic.writable())).setHeader(getTranslation("topics.writable"));
-        new TrafficColumns<>(grid, Topic::name, (operator, names) -> operator.topics().loads(names))
-                .show(getTranslation("topics.messages"), getTranslation("topics.perSecond"));
+        grid.whenEmpty("topics.empty");
+        grid.link("topics.name", Topic::name, Links::topic).setFlexGrow(3);
+        traffic.addColumns("topics.messages", "topics.perSecond");
+        grid.number("topics.readQueues", topic -> (long) topic.readQueues());
+        grid.number("topics.writeQueues", topic -> (long) topic.writeQueues());
+        grid.text("topics.readable", topic -> yes(topic.readable()));
+        grid.text("topics.writable", topic -> yes(topic.writable()));
         all.addValueChangeListener(event -> attempt(this::refresh));
-        addToBar(rows.filter(getTranslation("filter.name")), all);
-        action(Topics.CREATE_TOPIC, "create-topic", () -> edit(null));
+        addToBar(all);
+        action(Topics.CREATE_TOPIC, "create-topic", () -> edit(null))
+                .addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         action(
                 Topics.CHANGE_TOPIC,
                 "change-topic",
@@ -81,6 +87,16 @@ public final class TopicsView extends ConsoleView {
         }
         new Form(this, getTranslation(seen == null ? "button.create-topic" : "button.change-topic"))
                 .with(name, queues, readable, writable, localFirst)
+                .check(
+                        name,
+                        () -> Topic.isValidName(name.getValue().strip()),
+                        "field.name",
+                        Topic.NAME_CHARS_MAX)
+                .check(
+                        name,
+                        () -> seen != null || rows.find(name.getValue().strip()).isEmpty(),
+                        "field.exists")
+                .requireRange(queues, 1, Topics.QUEUES_MAX)
                 .open(
                         "button.save",
                         () -> {
@@ -114,6 +130,7 @@ public final class TopicsView extends ConsoleView {
 
     @Override
     public void refresh() {
+        traffic.update(operator().history().topicLoads().all());
         rows.show(operator().topics().list(all.getValue()));
     }
 }

@@ -1,106 +1,76 @@
 package io.waystation.webapp.ui.monitoring;
 
 import com.vaadin.flow.component.button.Button;
-import com.vaadin.flow.component.grid.Grid;
-import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.icon.VaadinIcon;
-import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.Action;
+import io.waystation.management.ManagementException;
 import io.waystation.management.alert.Alarm;
 import io.waystation.management.cluster.Node;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.ClusterStatus;
-import io.waystation.management.connect.ClusterStatus.Group;
+import io.waystation.management.connect.Replica;
+import io.waystation.management.metrics.Measure;
 import io.waystation.management.retention.RetentionActions;
 import io.waystation.management.retention.RetentionReport;
-import io.waystation.management.service.Management;
 import io.waystation.management.service.Operator;
-import io.waystation.webapp.ui.CurrentUser;
+import io.waystation.management.site.Sites;
+import io.waystation.webapp.ui.Figures;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
+import io.waystation.webapp.ui.Panel;
+import io.waystation.webapp.ui.Status;
+import io.waystation.webapp.ui.chart.Charts;
+import io.waystation.webapp.ui.resilience.ResiliencePanel;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 
-/** The cluster as it is now; the node pushes what changes. */
+/** The health, topology, traffic and recent events of the cluster. */
 @Route(value = "", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.MONITORING,
         order = 10,
         icon = VaadinIcon.DASHBOARD,
         title = "overview.title")
-public final class OverviewView extends LiveView<OverviewView.Seen> {
+public final class OverviewView extends LiveView<List<Runnable>> {
 
     private static final long serialVersionUID = 1;
 
-    /** The cluster, seen about one time. */
-    record Seen(
-            ClusterStatus status, List<Node> nodes, List<BrokerGroup> groups, List<Alarm> alarms) {}
-
-    private final Span node = value("node");
-    private final Span groups = value("group-count");
-    private final Span in = value("in");
-    private final Span out = value("out");
-    private final Span stored = value("stored");
+    private final Figures figures = new Figures();
+    private final Span health = figures.figure("health", "overview.health");
+    private final Span nodesUp = figures.figure("node-count", "overview.nodesUp");
+    private final Span groupsUp = figures.figure("group-count", "overview.groupsUp");
+    private final Span in = figures.figure("in", "overview.in");
+    private final Span out = figures.figure("out", "overview.out");
+    private final Span stored = figures.figure("stored", "overview.total");
     private final AlarmList alarms = new AlarmList();
     private final ClusterPicture picture = new ClusterPicture();
-    private final Grid<Group> grid = new Grid<>();
+    private final Charts charts =
+            new Charts(Measure.MESSAGES_IN, Measure.MESSAGES_OUT, Measure.LATENCY);
+    private final LaggingGroups lagging = new LaggingGroups();
+    private final RecentEvents events = new RecentEvents();
 
     public OverviewView() {
         super("overview.title");
-        HorizontalLayout figures =
-                new HorizontalLayout(
-                        figure("overview.node", node),
-                        figure("overview.groups", groups),
-                        figure("overview.in", in),
-                        figure("overview.out", out),
-                        figure("overview.total", stored));
-        figures.setWidthFull();
-        figures.addClassName("figures");
-        configureGrid();
-        widen(grid);
-        add(alarms, figures, picture, grid);
-    }
-
-    private static Span value(String id) {
-        Span span = new Span("–");
-        span.setId(id);
-        span.addClassName("value");
-        return span;
-    }
-
-    private Div figure(String key, Span value) {
-        Span label = new Span(getTranslation(key));
-        label.addClassName("label");
-        Div figure = new Div(label, value);
-        figure.addClassName("figure");
-        return figure;
-    }
-
-    private void configureGrid() {
-        grid.setId("broker-groups");
-        grid.addColumn(Group::name).setHeader(getTranslation("overview.group"));
-        grid.addColumn(Group::cluster).setHeader(getTranslation("overview.cluster"));
-        grid.addColumn(group -> group.replicas().getOrDefault(0L, "–"))
-                .setHeader(getTranslation("overview.master"));
-        grid.addColumn(OverviewView::slaves).setHeader(getTranslation("overview.slaves"));
-        grid.addColumn(
-                        group ->
-                                getTranslation(
-                                        group.answers() ? "overview.answers" : "overview.silent"))
-                .setHeader(getTranslation("overview.state"));
-        grid.addColumn(group -> rate(group.inPerSecond())).setHeader(getTranslation("overview.in"));
-        grid.addColumn(group -> rate(group.outPerSecond()))
-                .setHeader(getTranslation("overview.out"));
-        grid.addColumn(Group::total).setHeader(getTranslation("overview.total"));
-        grid.addColumn(group -> rate(group.diskPercent()) + " %")
-                .setHeader(getTranslation("overview.disk"));
+        addToBar(charts.periodSelector(this));
+        ResiliencePanel resilience = new ResiliencePanel(this, 1);
+        resilience.addClassName("panel");
+        add(
+                alarms,
+                figures,
+                resilience,
+                new Panel(getTranslation("overview.topology"), picture),
+                charts,
+                Panel.row(
+                        new Panel(getTranslation("overview.lagging"), lagging),
+                        new Panel(getTranslation("overview.events"), events)));
     }
 
     private Optional<Button> remedy(Alarm alarm) {
@@ -155,37 +125,81 @@ public final class OverviewView extends LiveView<OverviewView.Seen> {
                                 getTranslation("retention.resumed")));
     }
 
-    private static String slaves(Group group) {
-        return group.replicas().entrySet().stream()
-                .filter(replica -> replica.getKey() != 0)
-                .map(replica -> replica.getValue())
-                .collect(Collectors.joining(", "));
+    /**
+     * Returns one page update per section. The local sections come first, so that alarms and charts
+     * are still shown when the cluster is unreachable.
+     */
+    @Override
+    public List<Runnable> look(Operator operator) {
+        List<Runnable> updates = new ArrayList<>();
+        List<Alarm> active = operator.alarms().list();
+        updates.add(() -> alarms.show(active, this::remedy));
+        updates.add(update(charts.load(operator), charts::show));
+        updates.add(() -> showHealth(Status.NEUTRAL));
+        try {
+            updates.add(update(operator.status(), this::showTraffic));
+            List<Node> nodes = operator.nodes().list();
+            List<BrokerGroup> groups = operator.brokerGroups().list();
+            updates.add(() -> showAvailability(nodes, groups, active));
+            updates.add(
+                    update(
+                            siteLinks(operator, updates),
+                            links -> picture.show(nodes, groups, links)));
+            updates.add(update(RecentEvents.load(operator, groups), events::show));
+            updates.add(update(LaggingGroups.load(operator), lagging::show));
+        } catch (ManagementException e) {
+            updates.add(() -> tellProblem(e));
+        }
+        return updates;
     }
 
-    private static String rate(double perSecond) {
-        return String.format(Locale.ROOT, "%.1f", perSecond);
+    /** A failed site link must not hide the local topology. */
+    private List<Sites.Link> siteLinks(Operator operator, List<Runnable> updates) {
+        try {
+            return operator.sites().isLinked() ? operator.sites().status() : List.of();
+        } catch (ManagementException e) {
+            updates.add(() -> tellProblem(e));
+            return List.of();
+        }
+    }
+
+    private static <T> Runnable update(T data, Consumer<T> section) {
+        return () -> section.accept(data);
     }
 
     @Override
-    public Seen look(Operator operator) {
-        return new Seen(
-                operator.status(),
-                operator.nodes().list(),
-                operator.brokerGroups().list(),
-                operator.alarms().list());
+    public void show(List<Runnable> updates) {
+        updates.forEach(Runnable::run);
     }
 
-    @Override
-    public void show(Seen seen) {
-        ClusterStatus status = seen.status();
-        alarms.show(seen.alarms(), this::remedy);
-        picture.show(seen.nodes(), seen.groups());
-        Management management = CurrentUser.management();
-        node.setText(management.nodeId() + " · " + management.zone());
-        groups.setText(Integer.toString(status.groups().size()));
-        in.setText(rate(status.inPerSecond()) + " /s");
-        out.setText(rate(status.outPerSecond()) + " /s");
-        stored.setText(Long.toString(status.total()));
-        grid.setItems(status.groups());
+    private void showTraffic(ClusterStatus status) {
+        in.setText(Formats.rate(status.inPerSecond()));
+        out.setText(Formats.rate(status.outPerSecond()));
+        stored.setText(Formats.number(status.total()));
+    }
+
+    private void showAvailability(List<Node> nodes, List<BrokerGroup> groups, List<Alarm> active) {
+        long up = nodes.stream().filter(node -> node.state() == Node.State.UP).count();
+        long writable = groups.stream().filter(OverviewView::isWritable).count();
+        nodesUp.setText(up + "/" + nodes.size());
+        groupsUp.setText(writable + "/" + groups.size());
+        boolean isDegraded =
+                !active.isEmpty()
+                        || nodes.stream().anyMatch(node -> node.state() == Node.State.SILENT)
+                        || groups.stream()
+                                .anyMatch(group -> group.inSync().size() < group.members().size());
+        showHealth(
+                writable < groups.size() ? Status.ERROR : isDegraded ? Status.WARNING : Status.OK);
+    }
+
+    private static boolean isWritable(BrokerGroup group) {
+        return (!group.strategy().equals("sync") || group.inSync().size() >= group.minInSync())
+                && group.replicas().stream()
+                        .anyMatch(replica -> replica.state() == Replica.State.MASTER);
+    }
+
+    private void showHealth(Status status) {
+        health.setText(getTranslation("overview.health." + status));
+        status.apply(health);
     }
 }

@@ -1,0 +1,183 @@
+package io.waystation.management.browse;
+
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.Puller;
+import io.waystation.client.WaystationException;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.connect.Cluster;
+import io.waystation.management.connect.Requests;
+import io.waystation.management.messaging.FoundMessage;
+import io.waystation.management.messaging.MessageDraft;
+import io.waystation.management.messaging.Messages;
+import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.message.Names;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Resends any number of stored messages on behalf of one user. Thread-safe; calls block.
+ *
+ * <p>Dead letters are marked as resent by the console's committed offset in their queue. It
+ * advances after each acknowledged batch, so an interrupted run skips nothing and repeats at most
+ * one batch.
+ */
+public final class BulkResend {
+    private final ActionContext context;
+    private final Cluster cluster;
+
+    /** The dead letters of a consumer group, and how many of them have not been resent. */
+    public record DeadLetterCount(long total, long pending) {}
+
+    /** The number of copies that brokers acknowledged. */
+    public record ResendResult(long resent) {}
+
+    /** Observes a resend on the calling thread. */
+    public interface Progress {
+        /** Reports the totals after a batch; returns false to stop. */
+        boolean update(long scanned, long resent);
+    }
+
+    public BulkResend(ActionContext context, Cluster cluster) {
+        this.context = context;
+        this.cluster = cluster;
+    }
+
+    @Endpoint(
+            route = "GET /groups/{name}/dead-letters",
+            action = "SEE_MESSAGES",
+            summary = "Counts the dead letters of a consumer group")
+    public DeadLetterCount countDeadLetters(String group) {
+        return context.read(
+                Messages.SEE_MESSAGES,
+                () -> {
+                    long total = 0;
+                    long pending = 0;
+                    for (QueueRange range : pendingDeadLetters(group)) {
+                        total += puller().count(range.queue(), 0, range.to());
+                        pending += puller().count(range.queue(), range.from(), range.to());
+                    }
+                    return new DeadLetterCount(total, pending);
+                });
+    }
+
+    private List<QueueRange> pendingDeadLetters(String group) {
+        String topic = Names.dlqTopic(group);
+        return cluster.hasTopic(topic)
+                ? Requests.map(
+                        puller().queues(topic),
+                        queue -> new QueueRange(queue, mark(queue), puller().maxOffset(queue)))
+                : List.of();
+    }
+
+    private long mark(MessageQueue queue) {
+        return puller().committed(queue).orElse(0);
+    }
+
+    @Endpoint(
+            route = "POST /groups/{name}/dead-letters/resend",
+            action = "RESEND_MESSAGE",
+            summary =
+                    "Resends all pending dead letters to their original topics and marks them as"
+                            + " resent")
+    public ResendResult resendDeadLetters(String group) {
+        return resendDeadLetters(group, (scanned, resent) -> true);
+    }
+
+    /**
+     * Resends the dead letters that are pending now; those that fail again wait for the next run.
+     */
+    public ResendResult resendDeadLetters(String group, Progress progress) {
+        return context.apply(
+                Messages.RESEND_MESSAGE,
+                new Change(Names.dlqTopic(group), "", "all pending dead letters"),
+                () ->
+                        resend(
+                                pendingDeadLetters(group),
+                                message -> true,
+                                this::advanceMark,
+                                progress));
+    }
+
+    private void advanceMark(QueueRange sent) {
+        if (mark(sent.queue()) > sent.from()) {
+            throw new ManagementException(
+                    Reason.CONFLICT, "Another user is resending the same dead letters");
+        }
+        puller().commit(sent.queue(), sent.to());
+    }
+
+    /** Resends every match of a search, without marking anything. */
+    public ResendResult resendAll(MessageBrowser.Selection selection, Progress progress) {
+        MessageQuery query = selection.query();
+        return context.apply(
+                Messages.RESEND_MESSAGE,
+                new Change(query.topic(), "", query.toString()),
+                () -> resend(selection.ranges(), query::matches, sent -> {}, progress));
+    }
+
+    private ResendResult resend(
+            List<QueueRange> ranges,
+            Predicate<FoundMessage> filter,
+            Consumer<QueueRange> onSent,
+            Progress progress) {
+        long scanned = 0;
+        long resent = 0;
+        try (Producer producer = cluster.producer()) {
+            for (QueueRange range : ranges) {
+                Iterator<List<FoundMessage>> batches =
+                        QueueReader.of(puller()).batches(range).iterator();
+                while (batches.hasNext()) {
+                    List<FoundMessage> batch = batches.next();
+                    resent += send(producer, batch.stream().filter(filter).toList());
+                    scanned += batch.size();
+                    onSent.accept(
+                            new QueueRange(
+                                    range.queue(),
+                                    batch.getFirst().offset(),
+                                    batch.getLast().offset() + 1));
+                    if (!progress.update(scanned, resent)) {
+                        return new ResendResult(resent);
+                    }
+                }
+            }
+            return new ResendResult(resent);
+        } catch (CompletionException | WaystationException | IllegalArgumentException e) {
+            Throwable cause =
+                    e instanceof CompletionException
+                            ? Objects.requireNonNullElse(e.getCause(), e)
+                            : e;
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "Resending stopped after " + resent + " messages: " + cause.getMessage(),
+                    cause);
+        }
+    }
+
+    private static int send(Producer producer, List<FoundMessage> batch) {
+        List<Message> copies =
+                batch.stream()
+                        .map(stored -> MessageDraft.copyOf(stored).message(stored.bodyBytes()))
+                        .toList();
+        CompletableFuture.allOf(
+                        copies.stream()
+                                .map(producer::sendAsync)
+                                .toArray(CompletableFuture<?>[]::new))
+                .join();
+        return copies.size();
+    }
+
+    private Puller puller() {
+        return cluster.client().puller(Cluster.CONSOLE_GROUP);
+    }
+}

@@ -1,0 +1,49 @@
+package io.waystation.management.browse;
+
+import io.waystation.client.PullResult;
+import io.waystation.client.Puller;
+import io.waystation.management.messaging.FoundMessage;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Reads stored messages without moving any consumer offset. Thread-safe; calls block. */
+interface QueueReader {
+    /** The number of messages requested at a time when a whole range is read. */
+    int BATCH = 256;
+
+    /** Returns between 1 and {@code max} of the range's first messages, or none if it has none. */
+    List<FoundMessage> read(QueueRange range, int max);
+
+    /** Lazily reads a whole range in offset order. */
+    default Stream<List<FoundMessage>> batches(QueueRange range) {
+        return Stream.iterate(
+                read(range, BATCH),
+                batch -> !batch.isEmpty(),
+                batch -> read(range.startingAt(batch.getLast().offset() + 1), BATCH));
+    }
+
+    static QueueReader of(Puller puller) {
+        return (range, max) -> {
+            long offset = range.from();
+            while (offset < range.to()) {
+                PullResult result =
+                        puller.pull(
+                                range.queue(),
+                                offset,
+                                "*",
+                                (int) Math.min(max, range.to() - offset),
+                                0);
+                if (!result.messages().isEmpty() || result.nextOffset() <= offset) {
+                    return result.messages().stream()
+                            .filter(message -> message.offset() < range.to())
+                            .map(FoundMessage::of)
+                            .toList();
+                }
+                // The offset has expired or lies in a gap.
+                offset = result.nextOffset();
+            }
+            return List.of();
+        };
+    }
+}

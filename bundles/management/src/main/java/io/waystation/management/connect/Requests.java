@@ -1,0 +1,19 @@
+package io.waystation.management.connect;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+
+/** Runs blocking broker requests with bounded concurrency. */
+public final class Requests {
+    /** A response can be several MiB. */
+    private static final int CONCURRENCY = 8;
+
+    private Requests() {}
+
+    /** Returns the results in input order, or throws the first failure. */
+    public static <T, R> List<R> map(Collection<T> inputs, Function<T, R> request) {
+        return inputs.stream().gather(Gatherers.mapConcurrent(CONCURRENCY, request)).toList();
+    }
+}

@@ -1,0 +1,77 @@
+package io.waystation.management.metrics;
+
+import io.waystation.management.connect.Load;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The latest load of every topic, or of every consumer group. Each name costs a request, so a poll
+ * covers a bounded slice and the next poll continues after it. One thread polls; any thread reads.
+ */
+public final class LoadTable {
+    static final int POLLED_MAX = 100;
+
+    /** Changing the charted names writes a new history layout, so they change rarely. */
+    private static final int POLLS_PER_SELECTION = 30;
+
+    private final int topMax;
+    private final ToDoubleFunction<Load> rank;
+    private volatile Map<String, Load> loads = Map.of();
+    private Set<String> charted = Set.of();
+    private int position;
+    private long polls;
+
+    LoadTable(int topMax, ToDoubleFunction<Load> rank) {
+        this.topMax = topMax;
+        this.rank = rank;
+    }
+
+    /** Refreshes the next slice of {@code names} and forgets names that are no longer listed. */
+    void poll(List<String> names, Function<List<String>, Map<String, Load>> request) {
+        int start = position < names.size() ? position : 0;
+        position = Math.min(names.size(), start + POLLED_MAX);
+        Map<String, Load> updated = new HashMap<>(loads);
+        updated.keySet().retainAll(new HashSet<>(names));
+        updated.putAll(request.apply(names.subList(start, position)));
+        loads = Collections.unmodifiableMap(updated);
+        if (polls++ % POLLS_PER_SELECTION == 0 || charted.size() < topMax) {
+            charted = top().keySet();
+        }
+    }
+
+    public Map<String, Load> all() {
+        return loads;
+    }
+
+    /** Returns the highest-ranking entries, in descending order. */
+    public Map<String, Load> top() {
+        Map<String, Load> top = new LinkedHashMap<>();
+        loads.entrySet().stream()
+                .sorted(
+                        Map.Entry.<String, Load>comparingByValue(
+                                        Comparator.comparingDouble(rank).reversed())
+                                .thenComparing(Map.Entry.comparingByKey()))
+                .limit(topMax)
+                .forEachOrdered(entry -> top.put(entry.getKey(), entry.getValue()));
+        return top;
+    }
+
+    void addCharted(Map<Series, Double> values, Measure count, Measure rate) {
+        for (String name : charted) {
+            Load load = loads.get(name);
+            if (load != null) {
+                values.put(new Series(count, name), (double) load.messages());
+                values.put(new Series(rate, name), load.perSecond());
+            }
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.waystation.management.metrics;
+
+import io.waystation.client.Admin;
+import io.waystation.management.connect.Cluster;
+import io.waystation.management.connect.ConsumerGroup;
+import io.waystation.management.connect.Load;
+import io.waystation.management.connect.Topic;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Sampled lag and rates of consumer groups and topics. Only the sampler's thread updates it. */
+public final class TrafficSamples {
+    private static final int GROUPS_MAX = 100;
+    private static final int TOPICS_MAX = 50;
+
+    private final LoadTable groups = new LoadTable(GROUPS_MAX, Load::messages);
+    private final LoadTable topics = new LoadTable(TOPICS_MAX, Load::perSecond);
+    private int groupCount;
+
+    public void poll(Cluster cluster) {
+        List<String> names = cluster.groups().stream().map(ConsumerGroup::name).toList();
+        groupCount = names.size();
+        groups.poll(names, slice -> cluster.loads(slice, Admin::groupCount));
+        topics.poll(
+                cluster.topics().stream().map(Topic::name).filter(Topic::isUserTopic).toList(),
+                slice -> cluster.loads(slice, Admin::topicCount));
+    }
+
+    LoadTable groups() {
+        return groups;
+    }
+
+    LoadTable topics() {
+        return topics;
+    }
+
+    /** Returns the lag of the most lagging groups, for alarms and metrics. */
+    public Map<Series, Double> backlogs() {
+        Map<Series, Double> values = new HashMap<>();
+        groups.top()
+                .forEach(
+                        (name, load) ->
+                                values.put(
+                                        new Series(Measure.BACKLOG, name),
+                                        (double) load.messages()));
+        return values;
+    }
+
+    /** Returns how many groups exceed the limit of {@link #backlogs}. */
+    public int omittedGroups() {
+        return Math.max(0, groupCount - GROUPS_MAX);
+    }
+
+    /** Adds the values that the history keeps. */
+    public void addCharted(Map<Series, Double> values) {
+        groups.addCharted(values, Measure.BACKLOG, Measure.GROUP_OUT);
+        topics.addCharted(values, Measure.TOPIC_MESSAGES, Measure.TOPIC_IN);
+    }
+}

@@ -1,0 +1,40 @@
+package io.waystation.management.metrics;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.management.connect.Load;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+final class LoadTableTest {
+    private final LoadTable table = new LoadTable(2, Load::messages);
+
+    @Test
+    void findsTheHighestLagBeyondTheFirstSlice() {
+        List<String> names = IntStream.range(0, 250).mapToObj(Integer::toString).toList();
+        for (int poll = 0; poll < 3; poll++) {
+            table.poll(names, LoadTableTest::loads);
+        }
+        assertEquals(250, table.all().size());
+        assertEquals(List.of("249", "248"), List.copyOf(table.top().keySet()));
+    }
+
+    @Test
+    void forgetsDeletedNamesAndKeepsThoseWhoseRequestFailed() {
+        table.poll(List.of("1", "2"), LoadTableTest::loads);
+        table.poll(List.of("1"), names -> Map.of());
+        assertEquals(Map.of("1", new Load(1, 0)), table.all());
+    }
+
+    private static Map<String, Load> loads(List<String> names) {
+        assertTrue(names.size() <= LoadTable.POLLED_MAX);
+        return names.stream()
+                .collect(Collectors.toMap(name -> name, name -> new Load(Long.parseLong(name), 0)));
+    }
+}

@@ -1,0 +1,88 @@
+package io.waystation.webapp.ui.chart;
+
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.select.Select;
+
+import io.waystation.management.metrics.Measure;
+import io.waystation.management.metrics.Period;
+import io.waystation.management.metrics.Timeline;
+import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.ConsoleView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Charts of several measures over one period. A live page calls {@link #load}, then {@link #show}.
+ */
+public final class Charts extends Div {
+    private static final long serialVersionUID = 1;
+
+    /** The history of one period. */
+    public record Data(Period period, Timeline timeline) {}
+
+    private final transient List<Chart> charts;
+    private volatile Period period = Period.HOUR;
+    private transient volatile @Nullable Data shown;
+    private String shownSubject = "";
+
+    public Charts(Measure... measures) {
+        addClassName("columns");
+        charts = Stream.of(measures).map(Chart::new).toList();
+        charts.forEach(this::add);
+    }
+
+    /** Creates the control that selects the period and refreshes the view. */
+    public Select<Period> periodSelector(ConsoleView view) {
+        Select<Period> select = new Select<>();
+        select.setId("period");
+        select.setWidth("8rem");
+        select.setAriaLabel(getTranslation("charts.period"));
+        select.setItems(Period.values());
+        select.setItemLabelGenerator(each -> getTranslation("period." + each));
+        select.setValue(period);
+        select.addValueChangeListener(
+                event -> {
+                    period = event.getValue();
+                    view.attempt(view::refresh);
+                });
+        return select;
+    }
+
+    /** Reads the history unless it is unchanged. Does not need the session lock. */
+    public Data load(Operator operator) {
+        Period wanted = period;
+        Data last = shown;
+        boolean isCurrent =
+                last != null
+                        && last.period == wanted
+                        && last.timeline.toMs() == operator.history().endMs(wanted);
+        return isCurrent
+                ? Objects.requireNonNull(last)
+                : new Data(wanted, operator.history().read(wanted));
+    }
+
+    /** Draws all lines. */
+    public void show(Data data) {
+        show(data, "");
+    }
+
+    /** Draws the lines of one topic, group or node, including its replicas ({@code group@node}). */
+    public void show(Data data, String subject) {
+        if (data.period != period || (data.equals(shown) && subject.equals(shownSubject))) {
+            return;
+        }
+        shown = data;
+        shownSubject = subject;
+        charts.forEach(
+                chart ->
+                        chart.show(
+                                data.timeline,
+                                line ->
+                                        subject.isEmpty()
+                                                || List.of(line.split("@")).contains(subject)));
+    }
+}

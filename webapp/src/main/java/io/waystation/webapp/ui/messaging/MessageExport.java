@@ -1,0 +1,53 @@
+package io.waystation.webapp.ui.messaging;
+
+import com.vaadin.flow.server.streams.DownloadEvent;
+import com.vaadin.flow.server.streams.DownloadHandler;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.api.Json;
+import io.waystation.management.messaging.FoundMessage;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Streams every match of a search as JSON Lines. */
+final class MessageExport implements DownloadHandler {
+    private static final long serialVersionUID = 1;
+
+    private final transient Consumer<Consumer<FoundMessage>> source;
+
+    /**
+     * @param source passes each message to the given sink
+     */
+    MessageExport(Consumer<Consumer<FoundMessage>> source) {
+        this.source = source;
+    }
+
+    @Override
+    public void handleDownloadRequest(DownloadEvent event) throws IOException {
+        event.setFileName("messages.jsonl");
+        event.setContentType("application/x-ndjson");
+        try (OutputStream out = event.getOutputStream()) {
+            try {
+                source.accept(message -> writeLine(out, message));
+            } catch (ManagementException e) {
+                // The status has been sent, so the file itself must say that it is incomplete.
+                writeLine(out, Map.of("error", "The export is incomplete: " + e.getMessage()));
+            }
+        } catch (UncheckedIOException e) {
+            throw new IOException("Failed to send the export", e);
+        }
+    }
+
+    private static void writeLine(OutputStream out, Object value) {
+        try {
+            out.write(Json.bytes(value));
+            out.write('\n');
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

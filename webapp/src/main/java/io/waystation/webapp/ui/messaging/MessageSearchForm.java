@@ -1,0 +1,152 @@
+package io.waystation.webapp.ui.messaging;
+
+import com.vaadin.flow.component.Key;
+import com.vaadin.flow.component.button.Button;
+import com.vaadin.flow.component.button.ButtonVariant;
+import com.vaadin.flow.component.combobox.ComboBox;
+import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.select.Select;
+import com.vaadin.flow.component.textfield.TextField;
+
+import io.waystation.management.browse.MessageBrowser;
+import io.waystation.management.browse.MessageQuery;
+import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.TimeField;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The search criteria of the message browser. */
+final class MessageSearchForm extends Div {
+    private static final long serialVersionUID = 1;
+
+    /** A scan in one of two directions, or an index lookup. */
+    enum Mode {
+        NEWEST,
+        OLDEST,
+        KEY,
+        ID
+    }
+
+    private final TopicPicker topic = new TopicPicker("topic");
+    private final Select<Mode> mode = new Select<>();
+    private final TextField text = field("what", "messages.text");
+    private final TextField tag = field("tag", "messages.tag");
+    private final ComboBox<String> queue = new ComboBox<>(getTranslation("groups.queue"));
+    private final TextField offset = field("offset", "messages.startOffset");
+    private final TimeField from = new TimeField("from", "messages.from");
+    private final TimeField to = new TimeField("to", "messages.to");
+    private final Div range = new Div(from, to, queue, offset);
+
+    MessageSearchForm(ConsoleView view, Runnable search) {
+        addClassNames("panel", "search");
+        queue.setId("queue");
+        queue.setPlaceholder(getTranslation("messages.allQueues"));
+        queue.setClearButtonVisible(true);
+        offset.setErrorMessage(getTranslation("messages.badOffset"));
+        topic.setErrorMessage(getTranslation("field.required"));
+        text.setErrorMessage(getTranslation("field.required"));
+        to.setErrorMessage(getTranslation("messages.badRange"));
+        configureMode();
+        topic.addValueChangeListener(
+                event -> {
+                    queue.setItems(List.of());
+                    if (!topic().isEmpty() && view.attempt(search)) {
+                        view.attempt(() -> loadQueues(view.operator()));
+                    }
+                });
+        Button find = view.button("find", search);
+        find.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
+        find.addClickShortcut(Key.ENTER).listenOn(text, tag, offset).resetFocusOnActiveElement();
+        add(new Div(topic, mode, text, tag, find), range);
+    }
+
+    private TextField field(String id, String labelKey) {
+        TextField field = new TextField(getTranslation(labelKey));
+        field.setId(id);
+        field.setClearButtonVisible(true);
+        return field;
+    }
+
+    private void configureMode() {
+        mode.setId("by");
+        mode.setLabel(getTranslation("messages.by"));
+        mode.setItems(Mode.values());
+        mode.setItemLabelGenerator(each -> getTranslation("messages.by." + each));
+        mode.setValue(Mode.NEWEST);
+        mode.addValueChangeListener(
+                event -> {
+                    range.setVisible(isScan());
+                    tag.setVisible(isScan());
+                    text.setLabel(
+                            getTranslation(isScan() ? "messages.text" : "messages.by." + mode()));
+                });
+    }
+
+    private void loadQueues(Operator operator) {
+        queue.setItems(
+                operator.messageBrowser().queues(topic()).stream()
+                        .map(MessageBrowser.QueueState::name)
+                        .toList());
+    }
+
+    /** Loads the topics and, if one is given, searches it. */
+    void open(Operator operator, Optional<String> initialTopic) {
+        topic.load(operator);
+        initialTopic.ifPresent(topic::setValue);
+    }
+
+    /** Marks invalid fields and returns whether there are none. */
+    boolean validate() {
+        topic.setInvalid(topic().isEmpty());
+        text.setInvalid(!isScan() && text().isEmpty());
+        offset.setInvalid(!offsetDigits().matches("\\d{0,18}"));
+        // An incomplete time has no value, and the field has marked itself as invalid.
+        if (!to.isEmpty()) {
+            to.setInvalid(to.epochMs() <= from.epochMs());
+        }
+        boolean isRangeInvalid = offset.isInvalid() || from.isInvalid() || to.isInvalid();
+        return !topic.isInvalid() && !text.isInvalid() && !(isScan() && isRangeInvalid);
+    }
+
+    /** Accepts an offset copied from a grid, with its thousands separators. */
+    private String offsetDigits() {
+        return offset.getValue().strip().replace(",", "");
+    }
+
+    String topic() {
+        return topic.topic();
+    }
+
+    String text() {
+        return text.getValue().strip();
+    }
+
+    Mode mode() {
+        return mode.getValue();
+    }
+
+    boolean isScan() {
+        return mode() == Mode.NEWEST || mode() == Mode.OLDEST;
+    }
+
+    /** Removes the criteria that would hide new messages. */
+    void followNewest() {
+        mode.setValue(Mode.NEWEST);
+        offset.clear();
+        to.clear();
+    }
+
+    MessageQuery query() {
+        return new MessageQuery(
+                topic(),
+                queue.getOptionalValue().orElse(""),
+                offsetDigits().isEmpty() ? -1 : Long.parseLong(offsetDigits()),
+                from.epochMs(),
+                to.epochMs(),
+                tag.getValue().strip(),
+                text(),
+                mode() == Mode.NEWEST);
+    }
+}

@@ -1,0 +1,97 @@
+package io.waystation.webapp.ui.messaging;
+
+import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.select.Select;
+
+import io.waystation.management.connect.Topic;
+import io.waystation.management.messaging.ConsumerGroups;
+import io.waystation.management.messaging.OffsetMove;
+import io.waystation.management.messaging.QueueProgress;
+import io.waystation.management.messaging.ResetTarget;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.Formats;
+import io.waystation.webapp.ui.TimeField;
+
+import java.time.LocalDateTime;
+import java.util.List;
+
+/** Resets a consumer group's offsets in two steps: choose the target, then confirm the preview. */
+final class OffsetResetForm {
+    private static final int ROWS_WITHOUT_SCROLLING = 8;
+
+    private final ConsoleView view;
+    private final String group;
+    private final TopicPicker topic = new TopicPicker("reset-topic");
+    private final Select<ResetTarget.Kind> kind = new Select<>();
+    private final TimeField time = new TimeField("reset-time", "groups.time");
+
+    OffsetResetForm(ConsoleView view, String group) {
+        this.view = view;
+        this.group = group;
+    }
+
+    void open() {
+        topic.load(view.operator());
+        view.operator().groups().progress(group).stream()
+                .map(QueueProgress::topic)
+                .filter(Topic::isUserTopic)
+                .findFirst()
+                .ifPresent(topic::setValue);
+        time.setValue(LocalDateTime.now(Formats.zone()).withNano(0));
+        kind.setId("reset-kind");
+        kind.setLabel(view.getTranslation("groups.to"));
+        kind.setItems(ResetTarget.Kind.values());
+        kind.setItemLabelGenerator(target -> view.getTranslation("groups.to." + target));
+        kind.addValueChangeListener(
+                event -> time.setVisible(event.getValue() == ResetTarget.Kind.TIME));
+        kind.setValue(ResetTarget.Kind.START);
+        new Form(view, view.getTranslation("button.reset-offsets"))
+                .with(topic, kind, time)
+                .require(topic)
+                .check(time, () -> !time.isVisible() || !time.isEmpty(), "field.time")
+                .open("button.preview", this::preview);
+    }
+
+    private void preview() {
+        ConsumerGroups groups = view.operator().groups();
+        List<OffsetMove> moves =
+                groups.previewReset(
+                        group, topic.topic(), new ResetTarget(kind.getValue(), time.epochMs()));
+        String target =
+                time.isVisible()
+                        ? Formats.time(time.epochMs()) + " " + Formats.zone().getId()
+                        : view.getTranslation("groups.to." + kind.getValue());
+        Paragraph summary =
+                new Paragraph(
+                        view.getTranslation(
+                                "groups.resetSummary",
+                                topic.topic(),
+                                target,
+                                moves.stream().mapToLong(OffsetMove::skipped).sum(),
+                                moves.stream().mapToLong(OffsetMove::replayed).sum()));
+        summary.setId("reset-summary");
+        new Form(view, view.getTranslation("groups.preview", group))
+                .wide()
+                .with(
+                        summary,
+                        grid(moves),
+                        new Paragraph(view.getTranslation("groups.previewHelp")))
+                .open("button.reset-offsets", () -> groups.reset(group, moves));
+    }
+
+    private static Component grid(List<OffsetMove> moves) {
+        DataGrid<OffsetMove> grid = new DataGrid<>();
+        grid.setId("preview");
+        grid.text("groups.queue", move -> move.brokerGroup() + "/" + move.queue());
+        grid.number("groups.from", OffsetMove::from);
+        grid.number("groups.to", OffsetMove::to);
+        grid.number("groups.skipped", OffsetMove::skipped);
+        grid.number("groups.replayed", OffsetMove::replayed);
+        grid.setItems(moves);
+        grid.setAllRowsVisible(moves.size() <= ROWS_WITHOUT_SCROLLING);
+        return grid;
+    }
+}

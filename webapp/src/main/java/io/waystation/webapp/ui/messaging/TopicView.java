@@ -1,0 +1,104 @@
+package io.waystation.webapp.ui.messaging;
+
+import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.router.Route;
+
+import io.waystation.management.browse.MessageBrowser;
+import io.waystation.management.connect.Load;
+import io.waystation.management.messaging.ConsumerGroups;
+import io.waystation.management.metrics.Measure;
+import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.DetailView;
+import io.waystation.webapp.ui.Figures;
+import io.waystation.webapp.ui.Formats;
+import io.waystation.webapp.ui.Links;
+import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.Panel;
+import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.chart.Charts;
+
+import java.util.List;
+
+/** One topic: its traffic, queues and consumer groups. */
+@Route(value = Links.TOPIC, layout = MainLayout.class)
+public final class TopicView extends DetailView<TopicView.Data> {
+    private static final long serialVersionUID = 1;
+
+    record Data(
+            Load load,
+            List<MessageBrowser.QueueState> queues,
+            List<ConsumerGroups.Subscriber> groups,
+            Charts.Data charts) {}
+
+    private final Figures figures = new Figures();
+    private final Span messages = figures.figure("message-count", "topics.messages");
+    private final Span rate = figures.figure("rate", "overview.in");
+    private final Span queueCount = figures.figure("queue-count", "topics.queueList");
+    private final Span newest = figures.figure("newest", "topics.lastMessage");
+    private final Charts charts = new Charts(Measure.TOPIC_IN, Measure.TOPIC_MESSAGES);
+    private final Rows<MessageBrowser.QueueState> queues =
+            new Rows<>(MessageBrowser.QueueState::name);
+    private final Rows<ConsumerGroups.Subscriber> groups =
+            new Rows<>(ConsumerGroups.Subscriber::group);
+
+    public TopicView() {
+        super("topics.name");
+        addToBar(
+                charts.periodSelector(this),
+                button("browse", () -> Links.open(Links.messages(name()))));
+        add(
+                figures,
+                charts,
+                Panel.row(
+                        new Panel(getTranslation("topics.queueList"), queueGrid()),
+                        new Panel(getTranslation("groups.title"), groupGrid())));
+    }
+
+    private Component queueGrid() {
+        DataGrid<MessageBrowser.QueueState> grid = new DataGrid<>(queues);
+        grid.setId("queues");
+        grid.link("overview.group", MessageBrowser.QueueState::brokerGroup, Links::brokerGroup);
+        grid.number("groups.queue", queue -> (long) queue.queue());
+        grid.number("topics.minOffset", MessageBrowser.QueueState::minOffset);
+        grid.number("groups.next", MessageBrowser.QueueState::endOffset);
+        grid.number("topics.messages", MessageBrowser.QueueState::messages);
+        return grid;
+    }
+
+    private Component groupGrid() {
+        DataGrid<ConsumerGroups.Subscriber> grid = new DataGrid<>(groups);
+        grid.setId("subscribers");
+        grid.whenEmpty("trace.none");
+        grid.link("groups.name", ConsumerGroups.Subscriber::group, Links::consumerGroup);
+        grid.number("groups.lag", ConsumerGroups.Subscriber::lag);
+        return grid;
+    }
+
+    @Override
+    public Data look(Operator operator) {
+        String topic = operator.topics().find(name()).orElseThrow(this::notFound).name();
+        return new Data(
+                operator.topics().loads(List.of(topic)).getOrDefault(topic, Load.UNKNOWN),
+                operator.messageBrowser().queues(topic),
+                operator.groups().subscribers(topic),
+                charts.load(operator));
+    }
+
+    @Override
+    public void show(Data data) {
+        messages.setText(Formats.number(data.load.messages()));
+        rate.setText(Formats.rate(data.load.perSecond()));
+        queueCount.setText(Formats.number(data.queues.size()));
+        newest.setText(
+                Formats.time(
+                        data.queues.stream()
+                                .mapToLong(MessageBrowser.QueueState::lastStoredAtMs)
+                                .max()
+                                .orElse(0)));
+        charts.show(data.charts, name());
+        queues.show(data.queues);
+        groups.show(data.groups);
+    }
+}

@@ -1,0 +1,52 @@
+package io.waystation.webapp.ui.monitoring;
+
+import io.waystation.management.connect.Load;
+import io.waystation.management.messaging.QueueLag;
+import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.Formats;
+import io.waystation.webapp.ui.Links;
+import io.waystation.webapp.ui.Rows;
+
+import java.util.List;
+
+/** The consumer groups with the highest lag. */
+final class LaggingGroups extends DataGrid<LaggingGroups.Row> {
+    private static final long serialVersionUID = 1;
+    private static final int ROWS_MAX = 5;
+
+    record Row(String group, Load load, long lagMs) {}
+
+    private final Rows<Row> rows = new Rows<>(Row::group);
+
+    LaggingGroups() {
+        setId("lagging");
+        setItems(rows);
+        setAllRowsVisible(true);
+        setSelectionMode(SelectionMode.NONE);
+        whenEmpty("overview.noLag");
+        link("groups.name", Row::group, Links::consumerGroup).setAutoWidth(false).setFlexGrow(4);
+        number("groups.lag", row -> row.load.messages());
+        quantity("groups.lagTime", Row::lagMs, Formats::duration);
+        quantity("groups.perSecond", row -> row.load.perSecond(), Formats::decimal);
+    }
+
+    static List<Row> load(Operator operator) {
+        return operator.history().groupLoads().top().entrySet().stream()
+                .filter(group -> group.getValue().messages() > 0)
+                .limit(ROWS_MAX)
+                .map(
+                        group ->
+                                new Row(
+                                        group.getKey(),
+                                        group.getValue(),
+                                        QueueLag.maxLagMs(
+                                                operator.groups().lag(group.getKey()),
+                                                System.currentTimeMillis())))
+                .toList();
+    }
+
+    void show(List<Row> groups) {
+        rows.show(groups);
+    }
+}
