@@ -20,6 +20,7 @@ import io.waystation.broker.group.MessageDraft;
 import io.waystation.broker.group.Refusal;
 import io.waystation.broker.group.SendCommand;
 import io.waystation.simulation.replication.DelayedStrategy;
+import io.waystation.spi.log.MessageLimits;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
@@ -101,7 +102,7 @@ final class JmsBridgeTest {
         client.configure(QUEUE, "bytesMax", 1L);
         ByteBuffer compressed = ByteBuffer.allocate(1 << 16);
         try (Deflater deflater = new Deflater()) {
-            deflater.setInput(new byte[4 << 20]);
+            deflater.setInput(new byte[MessageLimits.BODY_BYTES_MAX]);
             deflater.finish();
             deflater.deflate(compressed);
         }
@@ -113,7 +114,9 @@ final class JmsBridgeTest {
         client.configure(QUEUE, "bytesMax", 0L);
         node.pass(2_000);
         JmsFields delivery = client.receive(client.open(QUEUE), 1).getFirst();
-        assertEquals(4 << 20, JmsFields.decode(delivery.get(MESSAGE)).get(BODY_LENGTH));
+        assertEquals(
+                MessageLimits.BODY_BYTES_MAX,
+                JmsFields.decode(delivery.get(MESSAGE)).get(BODY_LENGTH));
         assertArrayEquals(
                 new byte[1 << 20], client.call(READ_CHUNK, delivery.with(INDEX, 3)).get(BODY));
     }

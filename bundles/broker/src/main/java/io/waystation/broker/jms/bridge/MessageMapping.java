@@ -3,6 +3,7 @@ package io.waystation.broker.jms.bridge;
 import io.waystation.broker.group.KeyHash;
 import io.waystation.broker.group.MessageDraft;
 import io.waystation.spi.log.MessageEntry;
+import io.waystation.spi.log.MessageLimits;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsBodyType;
 import io.waystation.wire.jms.JmsField;
@@ -177,8 +178,14 @@ final class MessageMapping {
             inflater.setInput(message.body());
             byte[] plain = {};
             int length = 0;
-            while (!inflater.finished() && length == plain.length && length <= BODY_BYTES_MAX) {
-                plain = Arrays.copyOf(plain, Math.clamp(4L * length, 16 << 10, BODY_BYTES_MAX + 1));
+            while (!inflater.finished()
+                    && length == plain.length
+                    && length <= MessageLimits.BODY_BYTES_MAX) {
+                plain =
+                        Arrays.copyOf(
+                                plain,
+                                Math.clamp(
+                                        4L * length, 16 << 10, MessageLimits.BODY_BYTES_MAX + 1));
                 length += inflater.inflate(plain, length, plain.length - length);
             }
             return inflater.finished() ? Arrays.copyOf(plain, length) : null;
