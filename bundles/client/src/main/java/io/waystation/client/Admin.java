@@ -401,7 +401,7 @@ public final class Admin {
         Map<MessageQueue, Long> offsets = new LinkedHashMap<>();
         for (MessageQueue queue : puller.queues(topic)) {
             long offset = epochMs < 0 ? puller.maxOffset(queue) : puller.offsetAt(queue, epochMs);
-            puller.commit(queue, offset);
+            puller.reset(queue, offset);
             offsets.put(queue, offset);
         }
         return offsets;

@@ -59,6 +59,10 @@ public final class Puller {
         Failures.await(calls.commit(group, queue, offset), core.options().awaitMs());
     }
 
+    void reset(MessageQueue queue, long offset) {
+        Failures.await(calls.commit(group, queue, offset, true), core.options().awaitMs());
+    }
+
     public long minOffset(MessageQueue queue) {
         return await(calls.minOffset(queue));
     }

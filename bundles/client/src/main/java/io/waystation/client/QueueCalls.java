@@ -4,6 +4,7 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.Serialization;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.SubscriptionData;
 
@@ -154,10 +155,18 @@ final class QueueCalls {
     }
 
     CompletableFuture<Void> commit(String group, MessageQueue queue, long offset) {
+        return commit(group, queue, offset, false);
+    }
+
+    /**
+     * @param isReset whether an operator moves the offset, which the broker audits
+     */
+    CompletableFuture<Void> commit(String group, MessageQueue queue, long offset, boolean isReset) {
         RemotingCommand request =
                 request(RequestCode.UPDATE_CONSUMER_OFFSET, queue)
                         .add("consumerGroup", group)
-                        .add("commitOffset", offset);
+                        .add("commitOffset", offset)
+                        .addIfPresent(WaystationRequestCode.RESET_FIELD, isReset ? "true" : null);
         return reader(queue)
                 .thenCompose(
                         address ->

@@ -5,5 +5,8 @@ public final class WaystationRequestCode {
     /** Shows retention, releases disk space, or resumes age retention. */
     public static final int CONTROL_RETENTION = 21600;
 
+    /** The header field that marks an offset commit as an operator's reset, which is audited. */
+    public static final String RESET_FIELD = "waystationReset";
+
     private WaystationRequestCode() {}
 }

@@ -2,6 +2,7 @@ package io.waystation.broker.node;
 
 import io.waystation.broker.acl.AccessGate;
 import io.waystation.broker.acl.SeenClients;
+import io.waystation.broker.audit.AuditFilter;
 import io.waystation.broker.group.DiskUsage;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupEvents;
@@ -48,6 +49,7 @@ import io.waystation.wire.ResponseCode;
 import io.waystation.wire.message.HostAddress;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingChannel;
+import io.waystation.wire.net.RequestHandler;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -102,7 +104,7 @@ public final class Broker implements AutoCloseable {
     private final @Nullable ReplicaHome home;
 
     private final MastershipHandOver handOver;
-    private volatile @Nullable AccessGate requests;
+    private volatile @Nullable RequestHandler requests;
     private volatile @Nullable Runnable whenReady;
 
     private final CompletableFuture<String> failure = new CompletableFuture<>();
@@ -178,24 +180,31 @@ public final class Broker implements AutoCloseable {
                             jms::hasState,
                             executor);
             requests =
-                    new AccessGate(
+                    new AuditFilter(
+                            context.group(),
                             node.access(),
-                            clients,
-                            new DrainFilter(
-                                    context,
-                                    new SiteFilter(
-                                            engine.site().fence(),
-                                            new BrokerRequests(
-                                                    context,
-                                                    sessions,
-                                                    new SendProcessor(
-                                                            context, sessions, resends, forwarder),
-                                                    pulls,
-                                                    pops,
-                                                    transactions,
-                                                    new ReplicationProcessor(context, timers),
-                                                    new JmsProcessor(
-                                                            jms, jmsHome, node.access())))));
+                            new AccessGate(
+                                    node.access(),
+                                    clients,
+                                    new DrainFilter(
+                                            context,
+                                            new SiteFilter(
+                                                    engine.site().fence(),
+                                                    new BrokerRequests(
+                                                            context,
+                                                            sessions,
+                                                            new SendProcessor(
+                                                                    context, sessions, resends,
+                                                                    forwarder),
+                                                            pulls,
+                                                            pops,
+                                                            transactions,
+                                                            new ReplicationProcessor(
+                                                                    context, timers),
+                                                            new JmsProcessor(
+                                                                    jms,
+                                                                    jmsHome,
+                                                                    node.access()))))));
             home =
                     options.replicas().isAlone()
                             ? null
@@ -377,7 +386,7 @@ public final class Broker implements AutoCloseable {
     }
 
     private void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
-        AccessGate ready = requests;
+        RequestHandler ready = requests;
         if (ready == null || isStopping) {
             ClientCompatibility.fail(
                     channel,

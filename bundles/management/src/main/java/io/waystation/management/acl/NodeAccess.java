@@ -2,12 +2,15 @@ package io.waystation.management.acl;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
+import io.waystation.management.audit.ClientAudit;
+import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.PeriodicRefresh;
 import io.waystation.management.state.SecretFile;
 import io.waystation.management.state.ValueFile;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;
+import io.waystation.spi.access.ClientChange;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.wire.Credentials;
 
@@ -22,6 +25,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -45,6 +49,7 @@ public final class NodeAccess implements ClientAccess {
 
     private final Path data;
     private final boolean isAlone;
+    private final ClientAudit audit;
     private final PeriodicRefresh renewal = new PeriodicRefresh("client-access", this::refresh);
     private volatile AccessRules rules;
     private volatile Optional<Credentials> own = Optional.empty();
@@ -67,7 +72,8 @@ public final class NodeAccess implements ClientAccess {
         this(
                 Path.of(settings.data_folder()),
                 settings.cluster_nodes().length == 0,
-                new Controller(context).keyValues()::read);
+                new Controller(context).keyValues()::read,
+                () -> NodeCalls.activateHandlers(context));
         renewal.start();
     }
 
@@ -76,6 +82,13 @@ public final class NodeAccess implements ClientAccess {
      * @param controller what it has, where the node is not alone
      */
     NodeAccess(Path data, boolean isAlone, Supplier<KeyValues> controller) {
+        this(data, isAlone, controller, () -> {});
+    }
+
+    private NodeAccess(
+            Path data, boolean isAlone, Supplier<KeyValues> controller, Runnable startManagement) {
+        // Other nodes get this one's audit records only while its management service runs.
+        audit = new ClientAudit(data, InstantSource.system(), isAlone ? () -> {} : startManagement);
         this.data = data;
         this.isAlone = isAlone;
         copied = read(data);
@@ -84,6 +97,16 @@ public final class NodeAccess implements ClientAccess {
             write(copied);
         }
         original = isAlone ? () -> KeyValues.EMPTY : controller;
+    }
+
+    @Override
+    public void audit(ClientChange change) {
+        audit.add(change);
+    }
+
+    /** Returns the queue of the brokers' audit entries. */
+    public ClientAudit clientAudit() {
+        return audit;
     }
 
     @Override
@@ -165,5 +188,6 @@ public final class NodeAccess implements ClientAccess {
     @Deactivate
     public void close() {
         renewal.close();
+        audit.close();
     }
 }

@@ -50,6 +50,8 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         REPLICA_DIVERGED,
         /** A replica has raised an alarm whose kind is not listed here; the subject names it. */
         REPLICA,
+        /** A plugin on a node has raised an alarm; the subject names the plugin. */
+        PLUGIN,
         /** A replica's disk has reached its reserve; a master refuses sends. */
         DISK_FULL,
         /** Unread messages were deleted within the last hour. */

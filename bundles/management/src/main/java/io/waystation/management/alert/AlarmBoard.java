@@ -19,6 +19,7 @@ public final class AlarmBoard {
 
     private Map<Cause, Alarm> seen = Map.of();
     private Map<Cause, Alarm> raised = Map.of();
+    private Map<Cause, Alarm> ofPlugins = Map.of();
     private long lookedMs;
 
     /**
@@ -46,7 +47,7 @@ public final class AlarmBoard {
         replicas.forEach(
                 (group, ofGroup) -> {
                     for (ReplicaFacts replica : ofGroup) {
-                        for (ReplicaAlarm each : ReplicaAlarm.listIn(replica.facts())) {
+                        for (ReplicaAlarm each : replica.alarms()) {
                             Alarm alarm = Alarm.raisedBy(group + "@" + replica.node(), each, nowMs);
                             long sinceMs = raised.getOrDefault(alarm.cause(), alarm).sinceMs();
                             next.put(alarm.cause(), alarm.since(sinceMs));
@@ -56,11 +57,29 @@ public final class AlarmBoard {
         raised = next;
     }
 
+    /** Replaces the alarms that plugins have raised, which are given by node. */
+    public synchronized void collectPlugins(long nowMs, Map<String, List<ReplicaAlarm>> byNode) {
+        Map<Cause, Alarm> next = new HashMap<>();
+        byNode.forEach(
+                (node, alarms) -> {
+                    for (ReplicaAlarm each : alarms) {
+                        Alarm alarm = Alarm.raisedBy(node, each, nowMs);
+                        next.put(
+                                alarm.cause(),
+                                alarm.since(
+                                        ofPlugins.getOrDefault(alarm.cause(), alarm).sinceMs()));
+                    }
+                });
+        ofPlugins = next;
+    }
+
     /** The most urgent kinds first. */
     public synchronized List<Alarm> list() {
         Stream<Alarm> confirmed =
                 seen.values().stream().filter(alarm -> alarm.sinceMs() < lookedMs);
-        return Stream.concat(confirmed, raised.values().stream())
+        return Stream.concat(
+                        confirmed,
+                        Stream.concat(raised.values().stream(), ofPlugins.values().stream()))
                 .sorted(
                         Comparator.comparing(Alarm::kind)
                                 .thenComparing(Alarm::of)

@@ -124,6 +124,8 @@ public final class Notifier {
                             ? "a certificate of node " + of + " has expired or expires today"
                             : "a certificate of node %s expires in %d days"
                                     .formatted(of, alarm.value());
+            case PLUGIN ->
+                    "plugin %s on node %s: %s".formatted(alarm.subject(), of, alarm.detail());
             default -> "replica " + of + ": " + alarm.detail();
         };
     }

@@ -73,11 +73,9 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
         send(to, new Message(store.own(), last, false, records));
     }
 
-    /** Whether no node that is connected comes before this one by name. */
-    public boolean isFirst() {
-        return transport.nodes().stream()
-                .filter(node -> node.compareTo(transport.self()) < 0)
-                .noneMatch(channel::isConnected);
+    /** Returns the other nodes whose management service is connected. */
+    public List<NodeId> peers() {
+        return transport.nodes().stream().filter(channel::isConnected).toList();
     }
 
     @Override

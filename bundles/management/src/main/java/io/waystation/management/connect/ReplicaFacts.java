@@ -60,7 +60,7 @@ public record ReplicaFacts(String address, Map<String, String> facts) {
 
     /** Whether the replica has found that its own log differs from the group's. */
     boolean isDiverged() {
-        return ReplicaAlarm.listIn(facts).stream()
+        return alarms().stream()
                 .anyMatch(
                         alarm ->
                                 alarm.kind().equals("REPLICA_DIVERGED")
@@ -80,9 +80,12 @@ public record ReplicaFacts(String address, Map<String, String> facts) {
         return appended() - Math.max(0, number("holes"));
     }
 
-    /** The first of the numbers in a fact with this name, whoever knows it; 0: it does not say. */
-    public double first(String name) {
-        return StatusReader.first(facts.get(name));
+    public ReplicaStatistics statistics() {
+        return ReplicaStatistics.of(facts);
+    }
+
+    public List<ReplicaAlarm> alarms() {
+        return ReplicaAlarm.listIn(facts);
     }
 
     private String text(String name) {

@@ -5,7 +5,6 @@ import io.waystation.client.WaystationException;
 import io.waystation.management.connect.ClusterStatus.Group;
 import io.waystation.wire.body.BrokerData;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +43,7 @@ public final class StatusReader {
     }
 
     private static Group group(BrokerData broker, Map<String, String> runtime) {
+        ReplicaStatistics statistics = ReplicaStatistics.of(runtime);
         String zone = broker.zoneName();
         return new Group(
                 broker.brokerName(),
@@ -51,16 +51,9 @@ public final class StatusReader {
                 zone == null ? "" : zone,
                 Map.copyOf(broker.addresses()),
                 !runtime.isEmpty(),
-                first(runtime.get("putTps")),
-                first(runtime.get("getTransferredTps")),
-                (long) first(runtime.get("putMessageTimesTotal")),
-                first(runtime.get("commitLogDiskRatio")) * 100);
-    }
-
-    /** The first number of a value, which is the one of the shortest time. */
-    static double first(@Nullable String value) {
-        return value == null || value.isBlank()
-                ? 0
-                : Double.parseDouble(value.strip().split(" ", -1)[0]);
+                statistics.inPerSecond(),
+                statistics.outPerSecond(),
+                (long) statistics.storedTotal(),
+                statistics.diskRatio() * 100);
     }
 }

@@ -3,6 +3,7 @@ package io.waystation.management.metrics;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Replica;
 import io.waystation.management.connect.ReplicaFacts;
+import io.waystation.management.connect.ReplicaStatistics;
 
 import java.util.HashMap;
 import java.util.List;
@@ -38,20 +39,17 @@ public final class Measurements {
                 continue;
             }
             String node = replica.node();
+            ReplicaStatistics statistics = replica.statistics();
             values.merge(
-                    new Series(Measure.MESSAGES_IN, group), replica.first("putTps"), Double::sum);
+                    new Series(Measure.MESSAGES_IN, group), statistics.inPerSecond(), Double::sum);
             values.merge(
                     new Series(Measure.MESSAGES_OUT, group),
-                    replica.first("getTransferredTps"),
+                    statistics.outPerSecond(),
                     Double::sum);
-            values.put(
-                    new Series(Measure.DISK, node), replica.first("commitLogDiskRatio") * PERCENT);
-            values.put(
-                    new Series(Measure.HEAP, node),
-                    replica.first("waystation.heapRatio") * PERCENT);
+            values.put(new Series(Measure.DISK, node), statistics.diskRatio() * PERCENT);
+            values.put(new Series(Measure.HEAP, node), statistics.heapRatio() * PERCENT);
             if (replica.state() == Replica.State.MASTER) {
-                values.put(
-                        new Series(Measure.LATENCY, group), replica.first("waystation.latencyMs"));
+                values.put(new Series(Measure.LATENCY, group), statistics.latencyMs());
             } else if (master.state() == Replica.State.MASTER) {
                 values.put(
                         new Series(Measure.LAG, group + "@" + node),

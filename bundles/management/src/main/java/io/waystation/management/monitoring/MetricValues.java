@@ -11,6 +11,8 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.prometheus.metrics.model.snapshots.PrometheusNaming;
+import io.waystation.spi.management.PluginMetric;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -26,6 +28,24 @@ public final class MetricValues {
     private final Map<Metric, Map<Labels, Double>> numbers = new EnumMap<>(Metric.class);
     private final Map<Metric, Map<Labels, HistogramDataPointSnapshot>> histograms =
             new EnumMap<>(Metric.class);
+
+    /** By family name, so that a gauge and a counter of the same name cannot both be exported. */
+    private final Map<String, PluginFamily> ofPlugins = new HashMap<>();
+
+    private record PluginFamily(PluginMetric first, Map<Labels, Double> series) {}
+
+    /** Sets a plugin's series. The first series of a name decides its type and help text. */
+    void set(String plugin, PluginMetric metric) {
+        Labels.Builder labels = Labels.builder().label("plugin", plugin);
+        metric.labels().forEach(labels::label);
+        ofPlugins
+                .computeIfAbsent(
+                        PrometheusNaming.sanitizeMetricName(
+                                "waystation_plugin_" + metric.name().replaceFirst("_total$", "")),
+                        _ -> new PluginFamily(metric, new HashMap<>()))
+                .series()
+                .put(labels.build(), metric.value());
+    }
 
     /** Sets a metric that has no label. */
     public void set(Metric metric, double value) {
@@ -66,15 +86,27 @@ public final class MetricValues {
                 (metric, series) ->
                         all.add(
                                 metric.isCounter()
-                                        ? counter(metric, series)
-                                        : gauge(metric, series)));
+                                        ? counter(metadata(metric), series)
+                                        : gauge(metadata(metric), series)));
         histograms.forEach(
                 (metric, series) ->
                         all.add(new HistogramSnapshot(metadata(metric), series.values())));
+        ofPlugins.forEach(
+                (name, family) -> {
+                    MetricMetadata metadata = new MetricMetadata(name, family.first().help());
+                    boolean isCounter =
+                            family.first().name().endsWith("_total")
+                                    && family.series().values().stream()
+                                            .allMatch(value -> value >= 0);
+                    all.add(
+                            isCounter
+                                    ? counter(metadata, family.series())
+                                    : gauge(metadata, family.series()));
+                });
         return new MetricSnapshots(all);
     }
 
-    private static MetricSnapshot counter(Metric metric, Map<Labels, Double> series) {
+    private static MetricSnapshot counter(MetricMetadata metadata, Map<Labels, Double> series) {
         List<CounterDataPointSnapshot> points = new ArrayList<>();
         series.forEach(
                 (labels, value) ->
@@ -83,10 +115,10 @@ public final class MetricValues {
                                         .labels(labels)
                                         .value(value)
                                         .build()));
-        return new CounterSnapshot(metadata(metric), points);
+        return new CounterSnapshot(metadata, points);
     }
 
-    private static MetricSnapshot gauge(Metric metric, Map<Labels, Double> series) {
+    private static MetricSnapshot gauge(MetricMetadata metadata, Map<Labels, Double> series) {
         List<GaugeDataPointSnapshot> points = new ArrayList<>();
         series.forEach(
                 (labels, value) ->
@@ -95,7 +127,7 @@ public final class MetricValues {
                                         .labels(labels)
                                         .value(value)
                                         .build()));
-        return new GaugeSnapshot(metadata(metric), points);
+        return new GaugeSnapshot(metadata, points);
     }
 
     private static MetricMetadata metadata(Metric metric) {

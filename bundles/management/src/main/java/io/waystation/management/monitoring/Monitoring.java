@@ -4,12 +4,15 @@ import io.waystation.management.alert.Alarm;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.Replica;
 import io.waystation.management.connect.ReplicaFacts;
+import io.waystation.management.connect.ReplicaStatistics;
 import io.waystation.management.metrics.Series;
+import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.spi.site.DisasterRecovery;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +43,7 @@ public final class Monitoring {
 
     private final String node;
     private final BooleanSupplier areRolesRunning;
+    private final Supplier<Collection<PluginExtensions.Report>> plugins;
     private final InstantSource clock;
     private volatile Supplier<List<DisasterRecovery.LinkState>> links = List::of;
     private volatile Sample latest = new Sample(0, List.of(), Map.of(), Map.of(), 0, List.of());
@@ -47,9 +51,14 @@ public final class Monitoring {
     /** Created by the first scrape: a node that nobody monitors does not load Micrometer. */
     private @Nullable MetricsRegistry registry;
 
-    public Monitoring(String node, BooleanSupplier areRolesRunning, InstantSource clock) {
+    public Monitoring(
+            String node,
+            BooleanSupplier areRolesRunning,
+            Supplier<Collection<PluginExtensions.Report>> plugins,
+            InstantSource clock) {
         this.node = node;
         this.areRolesRunning = areRolesRunning;
+        this.plugins = plugins;
         this.clock = clock;
     }
 
@@ -97,6 +106,11 @@ public final class Monitoring {
     private MetricValues values() {
         Sample sample = latest;
         MetricValues values = new MetricValues();
+        plugins.get()
+                .forEach(
+                        report ->
+                                report.metrics()
+                                        .forEach(metric -> values.set(report.plugin(), metric)));
         values.set(Metric.READY, notReadyReason().isEmpty() ? 1 : 0);
         values.set(Metric.SAMPLE_TIMESTAMP_SECONDS, sample.timeMs() / 1e3);
         values.set(Metric.CONSUMER_GROUPS_UNMEASURED, sample.unmeasuredGroups());
@@ -161,16 +175,17 @@ public final class Monitoring {
     }
 
     private static void addTraffic(MetricValues values, String group, ReplicaFacts facts) {
-        values.set(Metric.MESSAGES_IN_TOTAL, group, facts.first("msgPutTotalTodayNow"));
-        values.set(Metric.MESSAGES_OUT_TOTAL, group, facts.first("msgGetTotalTodayNow"));
-        values.set(Metric.SEND_QUEUE_BYTES, group, facts.first("waitingSendBytes"));
-        values.set(Metric.DISK_USED_RATIO, group, facts.first("commitLogDiskRatio"));
+        ReplicaStatistics statistics = facts.statistics();
+        values.set(Metric.MESSAGES_IN_TOTAL, group, statistics.inTotal());
+        values.set(Metric.MESSAGES_OUT_TOTAL, group, statistics.outTotal());
+        values.set(Metric.SEND_QUEUE_BYTES, group, statistics.sendQueueBytes());
+        values.set(Metric.DISK_USED_RATIO, group, statistics.diskRatio());
         // A replica reports 0 until it knows the term, which would look like a counter reset.
         if (facts.term().number() > 0) {
             values.set(Metric.ELECTIONS_TOTAL, group, (double) facts.term().number());
         }
-        String latencies = facts.facts().get("waystation.sendLatencyUs");
-        if (latencies != null) {
+        String latencies = statistics.latencyHistogram();
+        if (!latencies.isEmpty()) {
             values.setHistogram(Metric.SEND_LATENCY_SECONDS, group, latencies);
         }
     }

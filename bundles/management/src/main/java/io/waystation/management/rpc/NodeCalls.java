@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  */
 @Component(service = NodeCalls.class, immediate = true)
 public final class NodeCalls implements ChannelListener, AutoCloseable {
-    /** The property of a service that registers handlers. The first request activates it. */
+    /** The property of a service that registers handlers. A request without one activates it. */
     public static final String HANDLER_PROPERTY = "waystation.nodeCalls=true";
 
     static final int CONCURRENT_REQUESTS_MAX = 32;
@@ -75,7 +75,8 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
         channel.complete(transport.open("management-calls", this));
     }
 
-    private static void activateHandlers(BundleContext container) {
+    /** Starts the management service, if nothing has needed it yet. */
+    public static void activateHandlers(BundleContext container) {
         try {
             ServiceReference<?>[] found =
                     container.getServiceReferences((String) null, "(" + HANDLER_PROPERTY + ")");
@@ -189,7 +190,9 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
 
     private CallMessage handle(CallMessage request) {
         try {
-            activateHandlers.run();
+            if (!handlers.containsKey(request.name())) {
+                activateHandlers.run();
+            }
             Function<CallMessage, Object> handler = handlers.get(request.name());
             return handler == null
                     ? request.error(

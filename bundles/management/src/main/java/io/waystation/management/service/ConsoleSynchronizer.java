@@ -40,6 +40,7 @@ public final class ConsoleSynchronizer implements AutoCloseable {
     private final KeyValueCache keyValues;
     private final AuditStore audit;
     private final AuditExchange exchange;
+    private final DutyElection duty;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(
                     task -> Thread.ofPlatform().daemon().name("consoles").unstarted(task));
@@ -47,7 +48,13 @@ public final class ConsoleSynchronizer implements AutoCloseable {
     /**
      * @param nodes of the cluster; 0: this one is alone
      */
-    ConsoleSynchronizer(Path folder, int nodes, Controller controller, NodeTransport transport) {
+    ConsoleSynchronizer(
+            Path folder,
+            int nodes,
+            Controller controller,
+            NodeTransport transport,
+            DutyElection duty) {
+        this.duty = duty;
         database = openDatabase(folder);
         keyValues =
                 new KeyValueCache(
@@ -78,9 +85,9 @@ public final class ConsoleSynchronizer implements AutoCloseable {
         return audit;
     }
 
-    /** Whether no node that is connected comes before this one by name. */
+    /** Returns whether this node has the duties that only one node may perform. */
     boolean isFirst() {
-        return exchange.isFirst();
+        return exchange.peers().stream().noneMatch(duty::yieldsTo);
     }
 
     /**
@@ -108,6 +115,7 @@ public final class ConsoleSynchronizer implements AutoCloseable {
     @Override
     public void close() {
         exchange.close();
+        duty.close();
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS)) {

@@ -27,11 +27,13 @@ import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.metrics.HistoryStore;
 import io.waystation.management.monitoring.Monitoring;
+import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.management.plugin.PluginPanels;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.setup.FormerStandaloneGroup;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalBroker;
+import io.waystation.management.state.PeriodicRefresh;
 import io.waystation.management.state.SecretFile;
 import io.waystation.management.transfer.SettingsBackup;
 import io.waystation.spi.cluster.ClusterUpgrade;
@@ -107,6 +109,7 @@ public final class Management {
     private final SettingsBackup settingsBackup;
     private final HistoryStore history;
     private final Sampler sampler;
+    private final PeriodicRefresh pluginAlarms;
     private final SecretFile setupCode;
     private final SecretFile localKey;
     private final ResumeToken ticket;
@@ -121,6 +124,7 @@ public final class Management {
             @Reference ClusterUpgrade upgrade,
             @Reference RestartCoordinator restarts,
             @Reference NodeCalls nodeCalls,
+            @Reference PluginExtensions extensions,
             @Reference NodeAccess access,
             @Reference NodeNetworks networks) {
         this.settings = settings;
@@ -132,10 +136,15 @@ public final class Management {
                         data.resolve("management"),
                         settings.cluster_nodes().length,
                         controller,
-                        transport);
+                        transport,
+                        new DutyElection(
+                                transport,
+                                nodeCalls,
+                                List.of(settings.node_roles()).contains("console")));
         accounts = new Accounts(shared.keyValues(), new Passwords(Passwords.ROUNDS), clock);
         sessions = new SessionRegistry(clock);
         gate = new ActionGuard(shared.audit(), accounts, sessions, clock);
+        access.clientAudit().attach(shared.audit());
         access.follow(shared.keyValues()::now);
         cluster = new Cluster(() -> nameServers(settings, context), access::own);
         settingsBackup =
@@ -182,7 +191,9 @@ public final class Management {
                         new Monitoring(
                                 settings.node_id(),
                                 () -> areRolesRunning(settings, context),
+                                extensions::reports,
                                 clock),
+                        extensions,
                         new PluginPanels(context, ConsolePanel.ANSWER_MS_MAX),
                         context,
                         data);
@@ -205,6 +216,11 @@ public final class Management {
                         parts.monitoring(),
                         clock);
         sampler.start();
+        pluginAlarms =
+                new PeriodicRefresh(
+                        "plugin-alarms",
+                        () -> alarms.collectPlugins(clock.millis(), extensions.clusterAlarms()));
+        pluginAlarms.start();
         shared.follow(
                 () -> {
                     endSetUp();
@@ -448,6 +464,8 @@ public final class Management {
         backups.close();
         cluster.close();
         sampler.close();
+        pluginAlarms.close();
+        parts.access().clientAudit().detach();
         parts.monitoring().close();
         shared.close();
         history.close();

@@ -45,6 +45,8 @@ import io.waystation.management.metrics.Diagnostics;
 import io.waystation.management.metrics.History;
 import io.waystation.management.metrics.HistoryStore;
 import io.waystation.management.monitoring.Monitoring;
+import io.waystation.management.plugin.PluginActions;
+import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.management.plugin.PluginPanels;
 import io.waystation.management.plugin.Plugins;
 import io.waystation.management.quarantine.Quarantines;
@@ -98,6 +100,7 @@ public final class Operator {
     private final ConsumerGroups groups;
     private final Messages messages;
     private final Plugins plugins;
+    private final PluginActions pluginActions;
     private final Users users;
     private final ApiTokens apiTokens;
     private final Monitoring monitoring;
@@ -151,6 +154,7 @@ public final class Operator {
         topics = new Topics(context, cluster, reader, zones);
         groups = new ConsumerGroups(context, cluster);
         messages = new Messages(context, cluster);
+        pluginActions = new PluginActions(context, parts.extensions());
         plugins = new Plugins(context, parts.container(), parts.pluginFolder(), parts.panels());
         accounts = parts.accounts();
         users = new Users(context, accounts);
@@ -186,6 +190,7 @@ public final class Operator {
             HistoryStore history,
             AlarmBoard alarms,
             Monitoring monitoring,
+            PluginExtensions extensions,
             PluginPanels panels,
             BundleContext container,
             Path data) {
@@ -326,6 +331,10 @@ public final class Operator {
 
     public Plugins plugins() {
         return plugins;
+    }
+
+    public PluginActions pluginActions() {
+        return pluginActions;
     }
 
     public ApiTokens apiTokens() {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -74,7 +75,7 @@ final class AuditExchangeTest {
             second.append(1);
             await(() -> last(second, first) == RECORDS && last(first, second) == 1, first, second);
             assertEquals(Optional.empty(), AuditLog.firstBroken(second.store));
-            assertTrue(first.exchange.isFirst() && !second.exchange.isFirst());
+            assertEquals(List.of(new NodeId("n2")), first.exchange.peers());
 
             boolean unused =
                     first.database.update(

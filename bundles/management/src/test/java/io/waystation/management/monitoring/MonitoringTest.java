@@ -24,7 +24,10 @@ class MonitoringTest {
     private boolean areRolesRunning = true;
     private final Monitoring monitoring =
             new Monitoring(
-                    "n2", () -> areRolesRunning, InstantSource.fixed(Instant.ofEpochMilli(NOW_MS)));
+                    "n2",
+                    () -> areRolesRunning,
+                    List::of,
+                    InstantSource.fixed(Instant.ofEpochMilli(NOW_MS)));
 
     @AfterEach
     void close() {

@@ -8,4 +8,9 @@ public interface ClientAccess {
 
     /** The rules as they are now. Any thread; never blocks, and is asked for each request. */
     AccessRules rules();
+
+    /** Adds a change to the audit log. Thread-safe; never blocks. */
+    default void audit(ClientChange change) {
+        // Outside a node there is no audit log.
+    }
 }

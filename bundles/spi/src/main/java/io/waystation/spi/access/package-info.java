@@ -1,6 +1,6 @@
 /** What clients may do with topics and consumer groups: what brokers go by. */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 package io.waystation.spi.access;
 

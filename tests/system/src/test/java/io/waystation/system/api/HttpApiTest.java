@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Waystation;
 import io.waystation.drill.api.ApiClient;
 import io.waystation.drill.api.ApiException;
 import io.waystation.drill.cluster.ClusterPlan;
@@ -16,11 +18,16 @@ import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.Locations;
 import io.waystation.system.server.Ports;
 import io.waystation.system.server.ServerKind;
+import io.waystation.wire.Credentials;
+import io.waystation.wire.body.SubscriptionGroupConfig;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 import java.net.URI;
@@ -39,6 +46,7 @@ import java.util.Map;
  * starts without it and is managed through the first.
  */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class HttpApiTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String PASSWORD = "correct horse 7";
@@ -181,6 +189,123 @@ final class HttpApiTest {
         admin.delete("/users/bob");
         assertEquals(List.of("ada"), admin.get("/users").findValuesAsText("name"));
         assertTrue(admin.get("/audit/verify").path("intact").asBoolean());
+    }
+
+    @Test
+    void auditsChangesOverTheClientProtocol() {
+        for (String command :
+                List.of(
+                        "topic create Audited --queues 1",
+                        "group reset Readers Audited --to latest",
+                        "topic delete Audited")) {
+            CommandLine.Outcome outcome =
+                    CommandLine.tell(home, (command + " --timeout 60").split(" ", -1));
+            assertEquals(0, outcome.code(), outcome::err);
+        }
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertEquals(
+                                        List.of(
+                                                "BROKER_DELETE_TOPIC",
+                                                "BROKER_RESET_OFFSETS",
+                                                "BROKER_PUT_TOPIC"),
+                                        admin
+                                                .get("/audit?words=Audited&onNode=" + other)
+                                                .findValuesAsText("action")
+                                                .stream()
+                                                .distinct()
+                                                .toList()));
+    }
+
+    @Test
+    void aPluginOnAnotherNodeAddsAnActionAnAlarmAndAMetric() throws Exception {
+        String there = "?onNode=" + other;
+        HttpRequest upload =
+                HttpRequest.newBuilder(URI.create(url + "/api/v1/plugins" + there))
+                        .header("Authorization", "Bearer " + adminToken)
+                        .POST(
+                                HttpRequest.BodyPublishers.ofFile(
+                                        Locations.root()
+                                                .resolve(
+                                                        "plugins/sample-strategy/target/sample-strategy-1.0.0.jar")))
+                        .build();
+        assertEquals(200, HTTP.send(upload, HttpResponse.BodyHandlers.discarding()).statusCode());
+        JsonNode offers =
+                Awaitility.await()
+                        .atMost(TIMEOUT)
+                        .until(() -> admin.get("/plugin-actions" + there), list -> !list.isEmpty());
+        String action = "/plugins/" + offers.findPath("plugin").asText() + "/actions/hold" + there;
+        assertEquals(403, send("POST", "/api/v1" + action, viewerToken).statusCode());
+        assertEquals(400, send("POST", "/api/v1" + action, adminToken).statusCode());
+        admin.post(action, Map.of("arguments", Map.of("reason", "disk"), "preview", true));
+        assertFalse(Files.exists(DIRECTORY.resolve(other + "/plugins/hold")));
+        admin.post(action, Map.of("arguments", Map.of("reason", "disk")));
+        assertEquals(
+                "{reason=disk}",
+                admin.get("/audit" + there + "&words=RUN_PLUGIN").findPath("after").asText());
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .until(
+                        () ->
+                                admin.get("/alarms")
+                                        .findValuesAsText("detail")
+                                        .contains("Writes are suspended for maintenance."));
+        assertTrue(
+                admin.get("/diagnostics" + there)
+                        .path("metrics")
+                        .asText()
+                        .lines()
+                        .anyMatch(
+                                line ->
+                                        line.matches(
+                                                "waystation_plugin_hold_active.plugin=.* 1.0")));
+    }
+
+    /** Runs last, because it leaves access control on. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void auditsADeniedClientByNameOnlyIfItsSignatureIsValid() {
+        String secret =
+                admin.post("/client-users", Map.of("accessKey", "shop")).path("secretKey").asText();
+        admin.post("/access-control", Map.of("on", true));
+        Map.of(secret, "client:shop", "mistyped-secret", "(client)")
+                .forEach(
+                        (key, user) -> {
+                            String group = key.equals(secret) ? "Signed" : "Mistyped";
+                            try (Waystation client =
+                                    Waystation.connect(
+                                            ClientOptions.of(cluster.nameServers())
+                                                    .credentials(new Credentials("shop", key)))) {
+                                Awaitility.await()
+                                        .atMost(TIMEOUT)
+                                        .pollInterval(Duration.ofSeconds(1))
+                                        .untilAsserted(
+                                                () -> {
+                                                    assertThrows(
+                                                            RuntimeException.class,
+                                                            () ->
+                                                                    client.admin()
+                                                                            .putGroup(
+                                                                                    new SubscriptionGroupConfig(
+                                                                                            group,
+                                                                                            1)));
+                                                    JsonNode record =
+                                                            admin.get(
+                                                                            "/audit?words="
+                                                                                    + group
+                                                                                    + "&onNode="
+                                                                                    + other)
+                                                                    .path(0);
+                                                    assertEquals(user, record.path("who").asText());
+                                                    assertTrue(
+                                                            record.path("result")
+                                                                    .asText()
+                                                                    .startsWith("NOT_ALLOWED"));
+                                                });
+                            }
+                        });
     }
 
     private static HttpResponse<String> send(String method, String path, String token)

@@ -1,13 +1,18 @@
 package io.waystation.webapp.ui.cluster;
 
+import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.icon.VaadinIcon;
+import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
+import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.component.upload.Upload;
 import com.vaadin.flow.router.Route;
 import com.vaadin.flow.server.streams.UploadHandler;
 
 import io.waystation.management.plugin.Plugin;
+import io.waystation.management.plugin.PluginActions;
+import io.waystation.management.plugin.PluginExtensions.Offer;
 import io.waystation.management.plugin.PluginFile;
 import io.waystation.management.plugin.Plugins;
 import io.waystation.webapp.ui.ConsoleView;
@@ -16,6 +21,10 @@ import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** What was dropped in: its state, what it shows of itself, and a new one by upload. */
 @Route(value = "plugins", layout = MainLayout.class)
@@ -29,6 +38,7 @@ public final class PluginsView extends ConsoleView {
     private static final long serialVersionUID = 1;
 
     private final DataGrid<Plugin> grid = new DataGrid<>();
+    private final HorizontalLayout actions = new HorizontalLayout();
     private final PluginPanels panels = new PluginPanels();
 
     public PluginsView() {
@@ -48,7 +58,9 @@ public final class PluginsView extends ConsoleView {
         if (CurrentUser.ifAny() != null && operator().may(Plugins.INSTALL_PLUGIN)) {
             add(upload());
         }
-        add(panels);
+        actions.setId("plugin-actions");
+        actions.setWrap(true);
+        add(actions, panels);
     }
 
     private static Span state(Plugin plugin) {
@@ -80,6 +92,37 @@ public final class PluginsView extends ConsoleView {
                         });
     }
 
+    private void askForArguments(Offer offer) {
+        Form form = new Form(this, offer.name()).with(new Paragraph(offer.summary()));
+        List<TextField> fields =
+                offer.parameters().stream().distinct().map(TextField::new).toList();
+        for (TextField field : fields) {
+            field.setId("argument-" + field.getLabel());
+            form.with(field);
+        }
+        form.open(
+                "plugins.preview",
+                () ->
+                        confirmRun(
+                                offer,
+                                fields.stream()
+                                        .collect(
+                                                Collectors.toMap(
+                                                        TextField::getLabel,
+                                                        TextField::getValue))));
+    }
+
+    private void confirmRun(Offer offer, Map<String, String> arguments) {
+        PluginActions service = operator().pluginActions();
+        confirm(
+                offer.name(),
+                service.run(offer.plugin(), offer.name(), arguments, true).result(),
+                () -> {
+                    tell(service.run(offer.plugin(), offer.name(), arguments, false).result());
+                    refresh();
+                });
+    }
+
     private void start(Plugin plugin) {
         operator().plugins().start(plugin);
         refresh();
@@ -105,6 +148,17 @@ public final class PluginsView extends ConsoleView {
     @Override
     public void refresh() {
         grid.setItems(operator().plugins().list());
+        actions.removeAll();
+        if (operator().may(PluginActions.RUN_PLUGIN_ACTION)) {
+            operator().pluginActions().list().stream()
+                    .filter(offer -> operator().role().includes(offer.role()))
+                    .forEach(
+                            offer ->
+                                    actions.add(
+                                            new Button(
+                                                    offer.plugin() + ": " + offer.name(),
+                                                    _ -> askForArguments(offer))));
+        }
         panels.show(operator().plugins().panels());
     }
 }

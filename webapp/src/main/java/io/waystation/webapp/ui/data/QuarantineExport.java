@@ -3,11 +3,10 @@ package io.waystation.webapp.ui.data;
 import com.vaadin.flow.server.streams.DownloadEvent;
 import com.vaadin.flow.server.streams.DownloadHandler;
 
+import io.waystation.management.api.Json;
 import io.waystation.management.quarantine.QuarantinedMessage;
 import io.waystation.management.quarantine.QuarantinedMessages;
 import io.waystation.management.service.Operator;
-
-import tools.jackson.databind.json.JsonMapper;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -19,8 +18,6 @@ import java.nio.charset.StandardCharsets;
 final class QuarantineExport implements DownloadHandler {
 
     private static final long serialVersionUID = 1;
-
-    private static final JsonMapper JSON = new JsonMapper();
 
     private final transient Operator operator;
     private final String tail;
@@ -41,7 +38,7 @@ final class QuarantineExport implements DownloadHandler {
             while (next >= 0) {
                 QuarantinedMessages some = operator.quarantines().messages(tail, next);
                 for (QuarantinedMessage message : some.messages()) {
-                    out.write(JSON.writeValueAsString(message));
+                    out.write(new String(Json.bytes(message), StandardCharsets.UTF_8));
                     out.write('\n');
                 }
                 next = some.next();

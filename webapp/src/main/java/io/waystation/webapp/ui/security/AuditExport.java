@@ -3,10 +3,9 @@ package io.waystation.webapp.ui.security;
 import com.vaadin.flow.server.streams.DownloadEvent;
 import com.vaadin.flow.server.streams.DownloadHandler;
 
+import io.waystation.management.api.Json;
 import io.waystation.management.audit.AuditRecord;
 import io.waystation.management.service.Operator;
-
-import tools.jackson.databind.json.JsonMapper;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -24,8 +23,6 @@ import java.util.stream.Stream;
 final class AuditExport implements DownloadHandler {
 
     private static final long serialVersionUID = 1;
-
-    private static final JsonMapper JSON = new JsonMapper();
 
     private static final String COLUMNS =
             "number,at,who,from,action,target,before,after,result,previousHash,hash,log\n";
@@ -48,7 +45,7 @@ final class AuditExport implements DownloadHandler {
         private String line(AuditRecord record) {
             return switch (this) {
                 case CSV -> csv(record);
-                case JSON_LINES -> JSON.writeValueAsString(record);
+                case JSON_LINES -> new String(Json.bytes(record), StandardCharsets.UTF_8);
             };
         }
     }

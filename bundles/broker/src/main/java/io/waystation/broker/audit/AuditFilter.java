@@ -1,0 +1,159 @@
+package io.waystation.broker.audit;
+
+import io.waystation.spi.access.ClientAccess;
+import io.waystation.spi.access.ClientChange;
+import io.waystation.spi.access.ClientRights;
+import io.waystation.wire.Credentials;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
+import io.waystation.wire.WireException;
+import io.waystation.wire.body.SubscriptionGroupConfig;
+import io.waystation.wire.net.RemotingChannel;
+import io.waystation.wire.net.RequestHandler;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Audits requests that change topics, consumer groups, offsets or retention, including those that
+ * access control denies. Runs on I/O threads.
+ */
+public final class AuditFilter implements RequestHandler {
+    private static final int TEXT_CHARS_MAX = 2_000;
+    private static final List<String> TARGETS =
+            List.of("group", "groupName", "consumerGroup", "destGroup", "topic");
+
+    /** Listed, so that signatures and tokens never reach the log. */
+    private static final List<String> ARGUMENTS =
+            List.of(
+                    "readQueueNums",
+                    "writeQueueNums",
+                    "perm",
+                    "order",
+                    "attributes",
+                    "srcGroup",
+                    "queueId",
+                    "timestamp",
+                    "offset",
+                    "commitOffset",
+                    "action",
+                    "position");
+
+    private final String brokerGroup;
+    private final ClientAccess access;
+    private final RequestHandler next;
+
+    public AuditFilter(String brokerGroup, ClientAccess access, RequestHandler next) {
+        this.brokerGroup = brokerGroup;
+        this.access = access;
+        this.next = next;
+    }
+
+    @Override
+    public void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
+        String action = action(request);
+        if (action == null) {
+            next.handle(channel, request);
+            return;
+        }
+        // The request is released before the response is sent.
+        String user = verifiedUser(request);
+        String address = channel.remoteAddress().getHostString();
+        String target = shorten(target(request));
+        String details = shorten(details(request));
+        Consumer<String> audit =
+                error ->
+                        access.audit(
+                                new ClientChange(
+                                        user, address, action, target, details, shorten(error)));
+        try {
+            next.handle(
+                    new ObservedChannel(channel, response -> audit.accept(error(response))),
+                    request);
+        } catch (RuntimeException e) {
+            audit.accept("INVALID: " + e.getMessage());
+            throw e;
+        }
+    }
+
+    private static @Nullable String action(RemotingCommand request) {
+        return switch (request.code()) {
+            case RequestCode.UPDATE_AND_CREATE_TOPIC, RequestCode.UPDATE_AND_CREATE_TOPIC_LIST ->
+                    "PUT_TOPIC";
+            case RequestCode.DELETE_TOPIC_IN_BROKER -> "DELETE_TOPIC";
+            case RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
+                    RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST ->
+                    "PUT_GROUP";
+            case RequestCode.DELETE_SUBSCRIPTIONGROUP -> "DELETE_GROUP";
+            case RequestCode.INVOKE_BROKER_TO_RESET_OFFSET -> "RESET_OFFSETS";
+            case RequestCode.UPDATE_CONSUMER_OFFSET ->
+                    request.has(WaystationRequestCode.RESET_FIELD) ? "RESET_OFFSETS" : null;
+            case RequestCode.CLONE_GROUP_OFFSET -> "CLONE_OFFSETS";
+            case RequestCode.SET_MESSAGE_REQUEST_MODE -> "SET_REQUEST_MODE";
+            case RequestCode.DELETE_EXPIRED_COMMITLOG -> "TRIM_LOG";
+            case WaystationRequestCode.CONTROL_RETENTION ->
+                    "status".equals(request.optionalText("action")) ? null : "CONTROL_RETENTION";
+            default -> null;
+        };
+    }
+
+    private String verifiedUser(RemotingCommand request) {
+        String key = Objects.requireNonNullElse(Credentials.accessKeyOf(request), "");
+        ClientRights user = access.rules().users().get(key);
+        return user != null && new Credentials(key, user.secretKey()).haveSigned(request)
+                ? key
+                : "";
+    }
+
+    private static String target(RemotingCommand request) {
+        if (request.code() == RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP
+                && request.bodyLength() <= TEXT_CHARS_MAX) {
+            try {
+                return SubscriptionGroupConfig.decode(request.bodyBytes()).groupName();
+            } catch (WireException malformed) {
+                return "";
+            }
+        }
+        return TARGETS.stream()
+                .map(request::optionalText)
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining(" "));
+    }
+
+    /** A large body is not parsed here: the client may not be authenticated. */
+    private String details(RemotingCommand request) {
+        StringJoiner details = new StringJoiner(" ").add("brokerGroup=" + brokerGroup);
+        ARGUMENTS.stream()
+                .filter(request::has)
+                .forEach(name -> details.add(name + "=" + request.optionalText(name)));
+        if (request.bodyLength() > 0) {
+            details.add(
+                    request.body()
+                            .toString(
+                                    request.body().readerIndex(),
+                                    Math.min(request.bodyLength(), TEXT_CHARS_MAX),
+                                    StandardCharsets.UTF_8));
+        }
+        return details.toString();
+    }
+
+    private static String error(RemotingCommand response) {
+        return switch (response.code()) {
+            case ResponseCode.SUCCESS -> "";
+            case ResponseCode.NO_PERMISSION -> "NOT_ALLOWED: " + response.remark();
+            default -> "FAILED: " + response.remark();
+        };
+    }
+
+    private static String shorten(String text) {
+        return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX) + "…";
+    }
+}

@@ -1,0 +1,228 @@
+package io.waystation.management.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.spi.access.ClientChange;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Carries the brokers' audit entries to the audit store without blocking them. The store opens
+ * late, or only on demand, so until then the entries are spooled to a file. Thread-safe.
+ *
+ * <p>Entries beyond the limits are counted, and the count is audited in their place.
+ */
+public final class ClientAudit implements AutoCloseable {
+    static final int ERRORS_PER_MINUTE_MAX = 60;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientAudit.class);
+    private static final int QUEUED_MAX = 4_096;
+    private static final long SPOOL_BYTES_MAX = 16 << 20;
+    private static final long CLOSE_S_MAX = 10;
+    private static final long ACTIVATION_DELAY_S = 60;
+    private static final String ANONYMOUS = "(client)";
+
+    /** Keeps Jackson off the node's startup path. */
+    private static final class Codec {
+        static final ObjectMapper JSON = new ObjectMapper();
+    }
+
+    private final Path spool;
+    private final InstantSource clock;
+    private final Runnable openStore;
+    private final ScheduledThreadPoolExecutor writer =
+            new ScheduledThreadPoolExecutor(
+                    1,
+                    Thread.ofPlatform().daemon().name("client-audit").factory(),
+                    new ThreadPoolExecutor.DiscardPolicy());
+    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final BlockingQueue<AuditEntry> queue = new LinkedBlockingQueue<>(QUEUED_MAX);
+    private volatile @Nullable AuditStore store;
+    private long errorMinute;
+    private int errors;
+
+    /**
+     * @param openStore leads to {@link #attach}; called a minute after the first spooled entry
+     */
+    public ClientAudit(Path dataDirectory, InstantSource clock, Runnable openStore) {
+        spool = dataDirectory.resolve("client-audit.jsonl");
+        this.clock = clock;
+        this.openStore = openStore;
+        writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        if (Files.exists(spool)) {
+            later(openStore);
+        }
+    }
+
+    /** Queues a change. */
+    public void add(ClientChange change) {
+        boolean isApplied = change.error().isEmpty();
+        AuditEntry entry =
+                new AuditEntry(
+                        clock.millis(),
+                        change.accessKey().isEmpty() ? ANONYMOUS : "client:" + change.accessKey(),
+                        change.address(),
+                        "BROKER_" + change.action(),
+                        change.target(),
+                        "",
+                        change.details(),
+                        isApplied ? "done" : change.error());
+        if ((isApplied || admitError()) && queue.offer(entry)) {
+            if (isScheduled.compareAndSet(false, true)) {
+                writer.execute(this::flush);
+            }
+        } else if (dropped.getAndIncrement() == 0) {
+            later(this::reportDropped);
+        }
+    }
+
+    /** A client without permission must not be able to push older records out of the log. */
+    private synchronized boolean admitError() {
+        long minute = TimeUnit.MILLISECONDS.toMinutes(clock.millis());
+        if (minute != errorMinute) {
+            errorMinute = minute;
+            errors = 0;
+        }
+        return ++errors <= ERRORS_PER_MINUTE_MAX;
+    }
+
+    /** Moves the spooled entries to the store, and writes later ones there. */
+    public void attach(AuditStore opened) {
+        store = opened;
+        writer.execute(this::flush);
+    }
+
+    /** Spools again, because the store is about to close. */
+    public void detach() {
+        store = null;
+    }
+
+    private void later(Runnable task) {
+        Future<?> unused = writer.schedule(task, ACTIVATION_DELAY_S, TimeUnit.SECONDS);
+    }
+
+    private void reportDropped() {
+        long count = dropped.getAndSet(0);
+        if (count > 0) {
+            write(
+                    List.of(
+                            new AuditEntry(
+                                    clock.millis(),
+                                    ANONYMOUS,
+                                    "",
+                                    "BROKER_RECORDS_DROPPED",
+                                    "",
+                                    "",
+                                    "requests=" + count,
+                                    "done")));
+        }
+    }
+
+    private void flush() {
+        isScheduled.set(false);
+        List<AuditEntry> batch = new ArrayList<>();
+        queue.drainTo(batch);
+        write(batch);
+    }
+
+    private void write(List<AuditEntry> batch) {
+        Deque<AuditEntry> left = new ArrayDeque<>(batch);
+        AuditStore target = store;
+        try {
+            if (target != null) {
+                replay(target);
+                while (!left.isEmpty()) {
+                    target.append(left.getFirst());
+                    left.removeFirst();
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("Failed to write to the audit log; spooling instead: {}", e.toString());
+        }
+        if (!left.isEmpty()) {
+            spool(left);
+        }
+    }
+
+    private void spool(Collection<AuditEntry> entries) {
+        try {
+            if (Files.notExists(spool)) {
+                later(openStore);
+            } else if (Files.size(spool) > SPOOL_BYTES_MAX) {
+                throw new IOException("the file is larger than 16 MiB");
+            }
+            // The leading line break ends a line that a crash has torn.
+            StringBuilder lines = new StringBuilder();
+            for (AuditEntry entry : entries) {
+                lines.append('\n').append(Codec.JSON.writeValueAsString(entry));
+            }
+            Files.write(
+                    spool,
+                    lines.toString().getBytes(StandardCharsets.UTF_8),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND,
+                    StandardOpenOption.DSYNC);
+        } catch (IOException e) {
+            if (dropped.getAndAdd(entries.size()) == 0) {
+                LOG.error("Failed to write audit records to {}: {}", spool, e.toString());
+                later(this::reportDropped);
+            }
+        }
+    }
+
+    /** A crash during the replay repeats entries rather than losing them. */
+    private void replay(AuditStore target) throws IOException {
+        if (Files.notExists(spool)) {
+            return;
+        }
+        for (String line :
+                new String(Files.readAllBytes(spool), StandardCharsets.UTF_8)
+                        .strip()
+                        .lines()
+                        .toList()) {
+            try {
+                target.append(Codec.JSON.readValue(line, AuditEntry.class));
+            } catch (JsonProcessingException e) {
+                LOG.warn("Skipped an incomplete audit record in {}", spool);
+            }
+        }
+        Files.delete(spool);
+    }
+
+    @Override
+    public void close() {
+        writer.execute(this::reportDropped);
+        writer.shutdown();
+        try {
+            if (!writer.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS)) {
+                LOG.warn("Timed out writing audit records at shutdown");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.waystation.management.plugin;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Role;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.management.PluginAction;
+import io.waystation.spi.management.PluginAlarm;
+import io.waystation.spi.management.PluginMetric;
+import io.waystation.spi.management.PluginMonitor;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+
+/**
+ * The actions and monitors of this node's plugins. Runs on every node, so that any console sees the
+ * alarms of all plugins. Thread-safe.
+ */
+@Component(service = PluginExtensions.class, immediate = true)
+public final class PluginExtensions {
+    private static final Logger LOG = LoggerFactory.getLogger(PluginExtensions.class);
+    private static final long ACTION_TIMEOUT_MS = 30_000;
+    private static final int RUNNING_ACTIONS_MAX = 8;
+    private static final NodeCall<String, Alarms> ALARMS =
+            new NodeCall<>("plugin.alarms", String.class, Alarms.class, Duration.ofSeconds(5));
+
+    /** What one monitor of a plugin has returned. */
+    public record Report(String plugin, List<PluginAlarm> alarms, List<PluginMetric> metrics) {}
+
+    record Alarms(List<ReplicaAlarm> list) {}
+
+    /** Describes a {@link PluginAction}. */
+    public record Offer(
+            String plugin, String name, String summary, List<String> parameters, Role role) {}
+
+    private final NodeTransport transport;
+    private final NodeCalls calls;
+    private final PluginServices<PluginMonitor, Report> monitors;
+    private final PluginServices<PluginAction, Optional<Offer>> actions;
+    private final Semaphore running = new Semaphore(RUNNING_ACTIONS_MAX);
+
+    @Activate
+    public PluginExtensions(
+            BundleContext container,
+            @Reference NodeTransport transport,
+            @Reference NodeCalls calls) {
+        this.transport = transport;
+        this.calls = calls;
+        monitors =
+                new PluginServices<>(
+                        container,
+                        PluginMonitor.class,
+                        PluginMonitor.TIMEOUT_MS,
+                        (plugin, monitor) ->
+                                new Report(
+                                        plugin,
+                                        bounded(monitor.alarms()),
+                                        bounded(monitor.metrics())));
+        actions =
+                new PluginServices<>(
+                        container,
+                        PluginAction.class,
+                        PluginMonitor.TIMEOUT_MS,
+                        (plugin, action) -> Optional.of(offer(plugin, action)));
+        calls.serve(
+                ALARMS,
+                _ -> new Alarms(reports().stream().flatMap(PluginExtensions::alarms).toList()));
+    }
+
+    private static <T> List<T> bounded(List<T> items) {
+        if (items.size() > PluginMonitor.ITEMS_MAX) {
+            throw new IllegalStateException(
+                    "More than " + PluginMonitor.ITEMS_MAX + " alarms or metrics");
+        }
+        return List.copyOf(items);
+    }
+
+    private static Offer offer(String plugin, PluginAction action) {
+        return new Offer(
+                plugin,
+                action.name(),
+                action.summary(),
+                List.copyOf(action.parameters()),
+                action.requiresAdministrator() ? Role.ADMINISTRATOR : Role.OPERATOR);
+    }
+
+    private static Stream<ReplicaAlarm> alarms(Report report) {
+        return report.alarms().stream()
+                .map(
+                        alarm ->
+                                new ReplicaAlarm(
+                                        "PLUGIN",
+                                        report.plugin() + "/" + alarm.subject(),
+                                        0,
+                                        alarm.message()));
+    }
+
+    /** Polls this node's monitors. */
+    public Collection<Report> reports() {
+        return monitors.poll(
+                        (plugin, e) ->
+                                new Report(
+                                        plugin,
+                                        List.of(
+                                                new PluginAlarm(
+                                                        "monitor",
+                                                        "The plugin's monitor failed: "
+                                                                + e.getMessage())),
+                                        List.of()))
+                .values();
+    }
+
+    /** Returns the plugin alarms of all reachable nodes, by node. */
+    public Map<String, List<ReplicaAlarm>> clusterAlarms() {
+        Map<String, List<ReplicaAlarm>> alarms = new HashMap<>();
+        for (NodeId node : transport.nodes()) {
+            try {
+                alarms.put(node.value(), calls.call(node.value(), ALARMS, "").list());
+            } catch (ManagementException e) {
+                LOG.debug("Failed to read the plugin alarms of node {}: {}", node, e.getMessage());
+            }
+        }
+        return alarms;
+    }
+
+    Map<Offer, ServiceReference<PluginAction>> offers() {
+        Map<Offer, ServiceReference<PluginAction>> offers = new LinkedHashMap<>();
+        actions.poll(
+                        (plugin, e) -> {
+                            LOG.warn(
+                                    "An action of plugin {} is unavailable: {}",
+                                    plugin,
+                                    e.getMessage());
+                            return Optional.empty();
+                        })
+                .forEach(
+                        (service, offer) ->
+                                offer.ifPresent(found -> offers.putIfAbsent(found, service)));
+        return offers;
+    }
+
+    String invoke(
+            ServiceReference<PluginAction> action, PluginServices.Call<PluginAction, String> call) {
+        if (!running.tryAcquire()) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    RUNNING_ACTIONS_MAX + " plugin actions are still running; retry later");
+        }
+        return actions.start(action, ACTION_TIMEOUT_MS, call, running::release).await();
+    }
+}

@@ -1,0 +1,107 @@
+package io.waystation.management.plugin;
+
+import io.waystation.management.ManagementException;
+
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+
+/**
+ * Polls the services of one type that plugins register. Concurrent callers share a poll, so a
+ * service that hangs holds one thread only. Thread-safe.
+ */
+final class PluginServices<S, T> {
+    private static final int SERVICES_MAX = 50;
+
+    /** Calls a service of the plugin with this symbolic name. */
+    interface Call<S, T> {
+        T apply(String plugin, S service) throws Exception;
+    }
+
+    private final BundleContext container;
+    private final Class<S> type;
+    private final long timeoutMs;
+    private final Call<S, T> poll;
+    private final Map<ServiceReference<S>, PluginInvocation<T>> inFlight =
+            new ConcurrentHashMap<>();
+
+    PluginServices(BundleContext container, Class<S> type, long timeoutMs, Call<S, T> poll) {
+        this.container = container;
+        this.type = type;
+        this.timeoutMs = timeoutMs;
+        this.poll = poll;
+    }
+
+    /**
+     * Polls all services in parallel and returns their results, highest ranking first.
+     *
+     * @param fallback gives the result for a plugin that fails or is overdue
+     */
+    Map<ServiceReference<S>, T> poll(BiFunction<String, ManagementException, T> fallback) {
+        Map<ServiceReference<S>, PluginInvocation<T>> polls = new LinkedHashMap<>();
+        references().stream()
+                .sorted(Comparator.reverseOrder())
+                .limit(SERVICES_MAX)
+                .forEach(
+                        service ->
+                                polls.put(
+                                        service,
+                                        inFlight.computeIfAbsent(
+                                                service,
+                                                _ ->
+                                                        start(
+                                                                service,
+                                                                timeoutMs,
+                                                                poll,
+                                                                () -> inFlight.remove(service)))));
+        Map<ServiceReference<S>, T> results = new LinkedHashMap<>();
+        polls.forEach(
+                (service, invocation) -> {
+                    try {
+                        results.put(service, invocation.await());
+                    } catch (ManagementException e) {
+                        results.put(service, fallback.apply(invocation.plugin(), e));
+                    }
+                });
+        return results;
+    }
+
+    private Collection<ServiceReference<S>> references() {
+        try {
+            return container.getServiceReferences(type, null);
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Also gets the service on the call's thread: activating it runs the plugin's code. */
+    <R> PluginInvocation<R> start(
+            ServiceReference<S> reference, long limitMs, Call<S, R> call, Runnable onEnd) {
+        Bundle bundle = reference.getBundle();
+        String plugin = bundle == null ? "" : String.valueOf(bundle.getSymbolicName());
+        return new PluginInvocation<>(
+                plugin,
+                limitMs,
+                () -> {
+                    try {
+                        S service = container.getService(reference);
+                        if (service == null) {
+                            throw new IllegalStateException(
+                                    "The service is unregistered or failed to start");
+                        }
+                        return call.apply(plugin, service);
+                    } finally {
+                        onEnd.run();
+                        container.ungetService(reference);
+                    }
+                });
+    }
+}
