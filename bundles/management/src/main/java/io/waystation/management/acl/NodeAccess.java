@@ -178,7 +178,7 @@ public final class NodeAccess implements ClientAccess {
             return values;
         } catch (IOException | RuntimeException e) {
             LOG.error(
-                    "{} cannot be read, and clients are refused until it is renewed: {}",
+                    "Failed to read {}; clients are rejected until it is refreshed: {}",
                     file,
                     e.toString());
             return StoredClientUsers.control(true);

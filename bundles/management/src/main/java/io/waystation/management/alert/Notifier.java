@@ -81,7 +81,7 @@ public final class Notifier {
                 }
             }
         } catch (ManagementException e) {
-            LOG.warn("Nobody was told of an alarm: {}", e.getMessage());
+            LOG.warn("Failed to send alert notification: {}", e.getMessage());
         } finally {
             isBusy.set(false);
         }
@@ -103,13 +103,12 @@ public final class Notifier {
     private static String text(Alarm alarm) {
         String of = alarm.of();
         return switch (alarm.kind()) {
-            case NO_NAME_SERVER -> "no name server answers";
-            case NO_CONTROLLER -> "no voter of the controller leads";
+            case NO_NAME_SERVER -> "no name server is reachable";
+            case NO_CONTROLLER -> "the controller has no leader";
             case NO_MASTER -> "broker group " + of + " has no master";
-            case NODE_SILENT -> "node " + of + " does not answer";
+            case NODE_SILENT -> "node " + of + " does not respond";
             case REPLICA_BEHIND ->
-                    "replica %s is not in sync, or far behind: %d bytes"
-                            .formatted(of, alarm.value());
+                    "replica %s is out of sync or lagging: %d bytes".formatted(of, alarm.value());
             case DISK -> "the disk of node " + of + " is " + alarm.value() + " % full";
             case BACKLOG ->
                     "consumer group " + of + " has " + alarm.value() + " messages to consume";

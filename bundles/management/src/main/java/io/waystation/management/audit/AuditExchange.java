@@ -105,7 +105,7 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
                 take(from, message);
             }
         } catch (IOException | ManagementException e) {
-            LOG.warn("The audit log of node {} is not copied: {}", from, e.getMessage());
+            LOG.warn("Failed to copy the audit log of node {}: {}", from, e.getMessage());
         }
     }
 

@@ -191,7 +191,8 @@ public final class BackupRuns implements AutoCloseable {
 
     private void refuseSecond() {
         if (isBusy()) {
-            throw new ManagementException(Reason.CONFLICT, "Another backup is under way: wait");
+            throw new ManagementException(
+                    Reason.CONFLICT, "Another backup is in progress; retry later");
         }
     }
 
@@ -202,7 +203,7 @@ public final class BackupRuns implements AutoCloseable {
                 if (there.findAny().isPresent()) {
                     throw new ManagementException(
                             Reason.INVALID,
-                            folder + " is not empty: a backup takes a folder of its own");
+                            folder + " is not empty: each backup needs its own directory");
                 }
             }
             for (GroupName group : groups) {
@@ -210,7 +211,7 @@ public final class BackupRuns implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new ManagementException(
-                    Reason.FAILED, "The folder " + folder + " cannot be made: " + e, e);
+                    Reason.FAILED, "The folder " + folder + " cannot be created: " + e, e);
         }
     }
 
@@ -269,7 +270,7 @@ public final class BackupRuns implements AutoCloseable {
         try {
             Files.deleteIfExists(folder);
         } catch (IOException e) {
-            LOG.info("Folder {} stays after its backup failed: {}", folder, e.toString());
+            LOG.info("Failed to delete {} after its backup failed: {}", folder, e.toString());
         }
     }
 

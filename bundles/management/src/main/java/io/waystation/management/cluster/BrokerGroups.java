@@ -218,7 +218,7 @@ public final class BrokerGroups {
                     .orElseThrow(
                             () ->
                                     new ManagementException(
-                                            Reason.INVALID, "No other node could have " + name));
+                                            Reason.INVALID, "No other node can host " + name));
         }
         if (!known.contains(node)) {
             throw new ManagementException(Reason.NOT_FOUND, "There is no node " + node);
@@ -271,7 +271,7 @@ public final class BrokerGroups {
         return await(
                 planned.group(),
                 now -> now.members().equals(planned.members()),
-                "The replicas of group %s are not on %s yet; the controller goes on trying"
+                "The replicas of group %s are not on %s yet; the controller keeps retrying"
                         .formatted(planned.group(), planned.members()));
     }
 

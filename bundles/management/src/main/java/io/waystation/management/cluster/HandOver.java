@@ -29,13 +29,13 @@ public record HandOver(String group, String from, String to, String obstacle) {
             return name + "it has no replica of it; " + String.join(", ", group.members()) + " do";
         }
         if (group.knowledge() == BrokerGroup.Knowledge.ALONE) {
-            return name + "no controller looks after this group";
+            return name + "no controller manages this group";
         }
         if (group.master().equals(to)) {
             return to + " is master of " + group.name() + " already";
         }
         if (group.master().isEmpty()) {
-            return name + "there is no master that could hand over; one is being elected";
+            return name + "the group has no master; an election is in progress";
         }
         if (replica.drained() && !replica.electable()) {
             return name + "its node is drained";
@@ -43,7 +43,7 @@ public record HandOver(String group, String from, String to, String obstacle) {
         if (!replica.electable()) {
             return name + "it is not in sync; " + String.join(", ", group.inSync()) + " are";
         }
-        return replica.state() == Replica.State.SILENT ? name + "it does not answer" : "";
+        return replica.state() == Replica.State.SILENT ? name + "it does not respond" : "";
     }
 
     public boolean isPossible() {

@@ -263,7 +263,7 @@ public final class Nodes {
                 planned.group(),
                 planned.from(),
                 planned.to(),
-                "it is master still; the controller goes on trying");
+                "it is still the master; the controller keeps retrying");
     }
 
     private Node node(String id, String address, GroupReader.Reading reading) {

@@ -28,7 +28,7 @@ public record ReplicaChange(String group, String node, List<String> members, Str
         members.add(node);
         String obstacle = obstacle(group);
         if (obstacle.isEmpty() && group.members().contains(node)) {
-            obstacle = "%s has a replica of %s already".formatted(node, group.name());
+            obstacle = "%s already has a replica of %s".formatted(node, group.name());
         }
         return new ReplicaChange(group.name(), node, members, obstacle);
     }
@@ -45,14 +45,14 @@ public record ReplicaChange(String group, String node, List<String> members, Str
 
     private static String obstacle(BrokerGroup group) {
         return switch (group.knowledge()) {
-            case ALONE -> "no controller looks after " + group.name();
+            case ALONE -> "no controller manages " + group.name();
             case SELF_ELECTED ->
                     group.members().size() == 1
-                            ? "%s was begun with one replica, and keeps to that"
+                            ? "%s was created with one replica and cannot have more"
                                     .formatted(group.name())
                             : "";
             case ADOPTING, IN_DOUBT ->
-                    "it is not known who has all of %s: all of its replicas have to be back first"
+                    "the in-sync set of %s is unknown until all its replicas are back"
                             .formatted(group.name());
             case SETTLED -> "";
         };
@@ -72,7 +72,7 @@ public record ReplicaChange(String group, String node, List<String> members, Str
                                                 && !replica.inDoubt()
                                                 && replica.state() != Replica.State.SILENT);
         if (!isAnyLeft) {
-            return "nobody but %s has all of %s and answers".formatted(node, group.name());
+            return "%s is the only reachable in-sync replica of %s".formatted(node, group.name());
         }
         if (group.knowledge() == BrokerGroup.Knowledge.SELF_ELECTED) {
             return obstacleOfMajority(group, node);
@@ -83,7 +83,7 @@ public record ReplicaChange(String group, String node, List<String> members, Str
                         && group.strategy().equals(SYNC)
                         && left < group.minInSync();
         return stopsWrites
-                ? "%s replicas of %s would be in sync, and it takes writes from minInSync=%s on"
+                ? "%s replicas of %s would be in sync, but writes require minInSync=%s"
                         .formatted(left, group.name(), group.minInSync())
                 : "";
     }
@@ -92,7 +92,7 @@ public record ReplicaChange(String group, String node, List<String> members, Str
         int others = group.members().size() - 1;
         long left = group.inSync().stream().filter(each -> !each.equals(node)).count();
         return left <= others / 2
-                ? "only %s of the other %s replicas of %s are in sync, and it takes more than half"
+                ? "only %s of the other %s replicas of %s are in sync, but a majority is required"
                         .formatted(left, others, group.name())
                 : "";
     }

@@ -71,7 +71,7 @@ public record UncleanElection(
                         () ->
                                 refused(
                                         said.name(),
-                                        "the controller hears of no replica"
+                                        "the controller receives heartbeats from no replica"
                                                 + (wanted.isEmpty() ? "" : " on " + wanted)));
     }
 
@@ -102,12 +102,12 @@ public record UncleanElection(
             return master + " is master";
         }
         if (!whole.isEmpty()) {
-            return whole.getFirst() + " has every message, and becomes master by itself";
+            return whole.getFirst() + " has every message and will be elected automatically";
         }
         return group.phase() != Phase.SETTLED
                         && group.isAllBack()
                         && there.containsAll(group.inSync())
-                ? "all that were in sync are back, and the longest log wins by itself"
+                ? "all in-sync replicas are back; the longest log is elected automatically"
                 : "";
     }
 

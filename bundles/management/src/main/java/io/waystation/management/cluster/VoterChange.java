@@ -54,7 +54,7 @@ public record VoterChange(List<String> voters, int mayFail, String effect, Strin
                 obstacle = "%s does not vote; %s do".formatted(node, String.join(", ", wanted));
             }
         }
-        return of(voters, voters.isEmpty() ? "nobody would vote" : obstacle);
+        return of(voters, voters.isEmpty() ? "no voter would remain" : obstacle);
     }
 
     private static VoterChange of(Set<String> voters, String obstacle) {
@@ -64,12 +64,13 @@ public record VoterChange(List<String> voters, int mayFail, String effect, Strin
 
     private static String effect(Set<String> voters, int mayFail) {
         if (voters.size() == 1) {
-            return "while %s is down nobody is elected master; if its disk is lost, so is the configuration document"
+            return "while %s is down no master can be elected; if its disk is lost, so is the configuration document"
                     .formatted(String.join("", voters));
         }
         String odd =
                 voters.size() % 2 == 0
-                        ? "; one voter fewer would bear as much, one more another loss"
+                        ? "; an even number of voters tolerates no more failures than one voter"
+                                + " fewer"
                         : "";
         return "masters are elected while %s of %s voters run%s"
                 .formatted(voters.size() - mayFail, voters.size(), odd);

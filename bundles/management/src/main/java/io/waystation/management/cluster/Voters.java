@@ -167,7 +167,7 @@ public final class Voters {
         if (!voting(view).equals(wanted)) {
             throw new ManagementException(
                     Reason.FAILED,
-                    "%s vote so far, not %s; the controller goes on trying"
+                    "The voters are still %s, not %s; the controller keeps retrying"
                             .formatted(String.join(", ", voting(view)), String.join(", ", wanted)));
         }
         return list(view);

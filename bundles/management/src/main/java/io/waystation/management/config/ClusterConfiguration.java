@@ -279,7 +279,7 @@ public final class ClusterConfiguration {
             case Outcome.Overtaken overtaken ->
                     throw new ManagementException(
                             Reason.CONFLICT,
-                            "Revision %s is not the last any more; since then: %s"
+                            "Revision %s is no longer the latest; changes since then: %s"
                                     .formatted(
                                             seenRevision,
                                             revisions(overtaken.now().since(seenRevision)).stream()

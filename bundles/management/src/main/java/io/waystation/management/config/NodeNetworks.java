@@ -122,7 +122,7 @@ public final class NodeNetworks implements ClientNetworks {
             NetworkTable next = table(now);
             networks = next.networks();
             table = next;
-            LOG.info("Clients are in zones by these networks: {}", next.zones());
+            LOG.info("Client networks by zone: {}", next.zones());
             ValueFile.write(copy, now);
             copied = now;
         }
@@ -140,7 +140,7 @@ public final class NodeNetworks implements ClientNetworks {
             return values;
         } catch (IOException | RuntimeException e) {
             LOG.error(
-                    "{} cannot be read, and zone.networks of this node counts until it is renewed:"
+                    "Failed to read {}; this node's zone.networks applies until it is refreshed:"
                             + " {}",
                     file,
                     e.toString());

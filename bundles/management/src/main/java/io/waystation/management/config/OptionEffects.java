@@ -27,8 +27,7 @@ final class OptionEffects {
                     SYNC,
                     "every replica in sync has the message",
                     "async",
-                    "the master has the message; what it alone has when it fails goes to its"
-                            + " quarantine",
+                    "the master has the message; unreplicated messages are quarantined if it fails",
                     RAFT,
                     "more than half of its replicas have the message");
 
@@ -83,14 +82,14 @@ final class OptionEffects {
                 .forEach(
                         option ->
                                 effects.add(
-                                        "Group %s: %s is again as each node's own settings say%s"
+                                        "Group %s: %s reverts to each node's own setting%s"
                                                 .formatted(
                                                         group.group(),
                                                         option,
                                                         RETENTION.containsKey(option)
                                                                 ? "; messages that these do not"
-                                                                        + " keep are deleted for"
-                                                                        + " good"
+                                                                        + " keep are deleted"
+                                                                        + " permanently"
                                                                 : "")));
         Optional<Map<String, String>> obeyed = options(view, group);
         foretellDeletion(group, obeyed.orElse(group.options()), wanted, effects);
@@ -109,7 +108,7 @@ final class OptionEffects {
                 (option, messages) -> {
                     if (bound(wanted, option) < bound(now, option)) {
                         effects.add(
-                                "Group %s: %s are deleted for good within seconds, read or not"
+                                "Group %s: %s are deleted permanently within seconds, read or not"
                                         .formatted(
                                                 group.group(),
                                                 messages.formatted(wanted.get(option))));
@@ -164,34 +163,35 @@ final class OptionEffects {
         boolean stands = then.refuses(inSync);
         if (!then.strategy().equals(now.strategy())) {
             String when = ANSWERS.getOrDefault(then.strategy(), then.strategy() + " says so");
-            effects.add(name + "a send is answered when " + when);
+            effects.add(name + "a send is acknowledged when " + when);
             if (then.strategy().equals(RAFT) || now.strategy().equals(RAFT)) {
-                effects.add(name + "it takes no writes for about a second, until it has a master");
+                effects.add(
+                        name + "it accepts no writes for about a second, until it has a master");
             }
         }
         if (then.refuses(group.members().size())) {
             effects.add(
                     name
-                            + "it has %s replicas, so that under strategy sync it never takes writes"
+                            + "it has %s replicas, so that under strategy sync it never accepts writes"
                                     .formatted(group.members().size()));
         } else if (stands && !stoodBefore) {
             effects.add(
                     name
-                            + "under strategy sync it takes no writes until %s replicas are in sync; now it is %s"
+                            + "under strategy sync it accepts no writes until %s replicas are in sync; now it is %s"
                                     .formatted(then.options().minInSync(), group.inSync()));
         } else if (stoodBefore && !stands) {
-            effects.add(name + "it takes writes again at once");
+            effects.add(name + "it accepts writes again immediately");
         }
         if (then.isUnsaferThan(now)) {
             effects.add(
                     name
-                            + "what it acknowledges while fewer than %s replicas are in sync is lost when their disks are"
+                            + "messages acknowledged by fewer than %s replicas are lost if those disks fail"
                                     .formatted(now.options().minInSync()));
         }
         if (then.options().inSyncLagMs() != now.options().inSyncLagMs()) {
             effects.add(
                     name
-                            + "a replica leaves the in-sync set when it holds a commit back for %s ms; before it was %s ms"
+                            + "a replica leaves the in-sync set when it delays a commit for %s ms; before it was %s ms"
                                     .formatted(
                                             then.options().inSyncLagMs(),
                                             now.options().inSyncLagMs()));

@@ -127,7 +127,7 @@ public final class GroupReader {
         try {
             return new ReplicaFacts(address, question.apply(admin, address));
         } catch (WaystationException e) {
-            LOG.debug("{} does not answer: {}", address, e.toString());
+            LOG.debug("{} does not respond: {}", address, e.toString());
             return new ReplicaFacts(address, Map.of());
         }
     }

@@ -37,7 +37,7 @@ public final class StatusReader {
         try {
             return admin.brokerRuntime(master);
         } catch (WaystationException e) {
-            LOG.debug("{} does not answer: {}", broker.brokerName(), e.toString());
+            LOG.debug("{} does not respond: {}", broker.brokerName(), e.toString());
             return Map.of();
         }
     }

@@ -180,8 +180,7 @@ final class TopicSpread {
         // First, since what waits comes to the topic, and what is there may come again.
         long waiting = topics.waiting(topic);
         if (waiting != 0) {
-            return (waiting < 0 ? "perhaps some" : waiting)
-                    + " messages wait for their time or their transaction";
+            return (waiting < 0 ? "perhaps some" : waiting) + " scheduled or half messages";
         }
         Set<String> consumers = admin.consumerGroups(topic);
         long unread = consumers.isEmpty() ? topics.messages(topic) : 0;

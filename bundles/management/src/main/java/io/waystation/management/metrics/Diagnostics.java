@@ -179,7 +179,7 @@ public final class Diagnostics {
                                                 new String[] {String[].class.getName()});
                     } catch (JMException e) {
                         throw new ManagementException(
-                                Reason.FAILED, "This Java does not tell: " + e, e);
+                                Reason.FAILED, "Failed to create a thread dump: " + e, e);
                     }
                 });
     }

@@ -74,7 +74,7 @@ public final class HistoryStore implements AutoCloseable {
         try {
             return new HistoryStore(database(folder));
         } catch (ManagementException e) {
-            LOG.warn("The history of this node begins anew, the old one is put aside", e);
+            LOG.warn("Failed to open the metrics history; archiving it and starting a new one", e);
             putAside(folder);
             return new HistoryStore(database(folder));
         }
@@ -97,7 +97,8 @@ public final class HistoryStore implements AutoCloseable {
         try {
             DurableFiles.move(folder.resolve(NAME + ".mv.db"), folder.resolve(NAME + ".damaged"));
         } catch (IOException e) {
-            throw new ManagementException(Reason.FAILED, "Cannot put the history aside: " + e, e);
+            throw new ManagementException(
+                    Reason.FAILED, "Failed to archive the metrics history: " + e, e);
         }
     }
 

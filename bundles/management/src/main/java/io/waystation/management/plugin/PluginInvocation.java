@@ -46,7 +46,7 @@ final class PluginInvocation<T> {
         try {
             return result.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new ManagementException(Reason.FAILED, "no answer within " + timeoutMs + " ms");
+            throw new ManagementException(Reason.FAILED, "no response within " + timeoutMs + " ms");
         } catch (ExecutionException e) {
             LOG.debug("A call to plugin {} failed", plugin, e.getCause());
             throw new ManagementException(

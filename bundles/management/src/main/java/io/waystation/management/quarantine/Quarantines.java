@@ -177,6 +177,6 @@ public final class Quarantines {
 
     private static ManagementException unknown(String id) {
         return new ManagementException(
-                Reason.NOT_FOUND, "There is nothing in this node's quarantine with the id " + id);
+                Reason.NOT_FOUND, "This node has no quarantined tail with the id " + id);
     }
 }

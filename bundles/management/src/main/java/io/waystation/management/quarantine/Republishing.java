@@ -127,11 +127,11 @@ final class Republishing extends QuarantineScan {
         } catch (WaystationException e) {
             throw new ManagementException(
                     Reason.FAILED,
-                    "It stopped at message "
+                    "Republishing stopped at message "
                             + number
                             + ": "
                             + e.getMessage()
-                            + ". The same command again goes on there",
+                            + ". Repeat the command to resume",
                     e);
         }
     }

@@ -104,7 +104,7 @@ public final class ConsoleSynchronizer implements AutoCloseable {
                                 keyValues.refreshIfPossible();
                                 looked.run();
                             } catch (RuntimeException e) {
-                                LOG.error("What other consoles know is not known here", e);
+                                LOG.error("Failed to synchronize console state", e);
                             }
                         },
                         0,
@@ -119,7 +119,7 @@ public final class ConsoleSynchronizer implements AutoCloseable {
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS)) {
-                LOG.warn("This console still waits for an answer of the controller");
+                LOG.warn("A controller request is still in flight at shutdown");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

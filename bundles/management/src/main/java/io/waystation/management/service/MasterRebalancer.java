@@ -81,7 +81,7 @@ final class MasterRebalancer {
         try {
             work.run();
         } catch (ManagementException e) {
-            LOG.warn("Masters are not spread over the nodes: {}", e.getMessage());
+            LOG.warn("Failed to rebalance masters: {}", e.getMessage());
         } finally {
             isBusy.set(false);
         }

@@ -169,7 +169,7 @@ final class Sampler implements AutoCloseable {
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS)) {
-                LOG.warn("The history's last sample still waits for answers");
+                LOG.warn("A metrics sample is still running at shutdown");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

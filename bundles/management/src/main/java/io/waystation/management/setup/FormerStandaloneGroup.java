@@ -44,7 +44,7 @@ public final class FormerStandaloneGroup {
             if (!isAlone && Files.exists(group)) {
                 Path aside = group.resolveSibling(group.getFileName() + ".left");
                 DurableFiles.move(group, aside);
-                LOG.info("What this node had alone is in {}: nothing uses it", aside);
+                LOG.info("Moved this node's unused standalone data to {}", aside);
             }
             DurableFiles.delete(note);
         } catch (IOException e) {

@@ -82,7 +82,7 @@ public final class Controller {
                         () ->
                                 new ManagementException(
                                         Reason.INVALID,
-                                        "This node is alone: nobody can take over"));
+                                        "This node is standalone: no other replica can take over"));
     }
 
     /**
@@ -136,7 +136,8 @@ public final class Controller {
 
     public static ManagementException alone() {
         return new ManagementException(
-                Reason.INVALID, "This node is alone: its own settings say everything");
+                Reason.INVALID,
+                "This node is standalone: it is configured by its settings file only");
     }
 
     /** What the consoles of the cluster share; FAILED while no voter leads. */
@@ -186,7 +187,7 @@ public final class Controller {
                             : Reason.FAILED;
             throw new ManagementException(reason, String.valueOf(cause.getMessage()), cause);
         } catch (TimeoutException e) {
-            throw new ManagementException(Reason.FAILED, "The controller does not answer", e);
+            throw new ManagementException(Reason.FAILED, "The controller does not respond", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ManagementException(Reason.FAILED, "Interrupted", e);

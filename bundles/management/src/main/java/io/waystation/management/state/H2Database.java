@@ -85,7 +85,7 @@ public final class H2Database implements AutoCloseable {
             pool.dispose();
             throw new ManagementException(
                     Reason.FAILED,
-                    "The database in " + folder + " does not open: " + e.getMessage(),
+                    "The database in " + folder + " cannot be opened: " + e.getMessage(),
                     e);
         }
         return new H2Database(source, pool);
@@ -100,7 +100,7 @@ public final class H2Database implements AutoCloseable {
                                 PosixFilePermissions.fromString("rwx------")));
             }
         } catch (IOException e) {
-            throw new ManagementException(Reason.FAILED, "Cannot make " + folder + ": " + e, e);
+            throw new ManagementException(Reason.FAILED, "Cannot create " + folder + ": " + e, e);
         }
     }
 

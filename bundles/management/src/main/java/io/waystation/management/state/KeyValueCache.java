@@ -76,7 +76,7 @@ public final class KeyValueCache {
                     long reading = readings.incrementAndGet();
                     KeyValues read = cluster.read();
                     if (read.revision() == 0 && now.revision() > 0) {
-                        LOG.info("The cluster takes over the accounts and settings of this node");
+                        LOG.info("Importing this node's accounts and settings into the cluster");
                         boolean unused = cluster.change(0, now.values());
                         read = cluster.read();
                     }
@@ -89,7 +89,7 @@ public final class KeyValueCache {
         try {
             refresh();
         } catch (ManagementException e) {
-            LOG.debug("The accounts stay as they were known: {}", e.getMessage());
+            LOG.debug("Failed to refresh the accounts; using the cached copy: {}", e.getMessage());
         }
     }
 
@@ -117,7 +117,7 @@ public final class KeyValueCache {
                 return;
             }
         }
-        throw new ManagementException(Reason.FAILED, "Too many change accounts at once: try again");
+        throw new ManagementException(Reason.FAILED, "Too many concurrent changes; try again");
     }
 
     /** The same; while no voter leads it is so on this node alone, until one does again. */

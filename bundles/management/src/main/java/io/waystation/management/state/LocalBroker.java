@@ -19,7 +19,7 @@ public record LocalBroker(BundleContext context) {
         T found = reference == null ? null : context.getService(reference);
         if (found == null) {
             throw new ManagementException(
-                    Reason.FAILED, "No broker runs on this node: ask one that has the group");
+                    Reason.FAILED, "No broker runs on this node: use a node that hosts the group");
         }
         return found;
     }

@@ -47,9 +47,9 @@ public final class PeriodicRefresh implements AutoCloseable {
         try {
             refresh.run();
         } catch (ManagementException e) {
-            LOG.debug("The copy of {} stays as it is: {}", what, e.getMessage());
+            LOG.debug("Failed to refresh {}; using the cached copy: {}", what, e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("The copy of {} cannot be renewed", what, e);
+            LOG.error("Failed to refresh {}", what, e);
         }
     }
 

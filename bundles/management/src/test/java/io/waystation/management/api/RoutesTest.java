@@ -1,8 +1,10 @@
 package io.waystation.management.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.management.Action;
@@ -11,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 final class RoutesTest {
@@ -48,5 +51,37 @@ final class RoutesTest {
         OpenApi.DOCUMENT
                 .findValuesAsText("$ref")
                 .forEach(ref -> assertTrue(OpenApi.DOCUMENT.at(ref.substring(1)).isObject(), ref));
+    }
+
+    /** The mapper has no modules, so it cannot write an Optional or a java.time type. */
+    @Test
+    void responsesContainOnlyPlainTypes() {
+        for (Route route : Routes.all()) {
+            JavaType result = Json.MAPPER.constructType(route.method().getGenericReturnType());
+            assertPlain(
+                    result.hasRawClass(Optional.class) ? result.containedType(0) : result,
+                    route.pattern(),
+                    new HashSet<>());
+        }
+    }
+
+    private static void assertPlain(JavaType type, String place, Set<JavaType> seen) {
+        assertFalse(
+                type.getRawClass().getName().matches("java.(time|util.Optional).*"),
+                place + " is " + type);
+        if (type.isContainerType()) {
+            assertPlain(type.getContentType(), place, seen);
+        } else if (type.isRecordType() && seen.add(type)) {
+            Json.MAPPER
+                    .getSerializationConfig()
+                    .introspect(type)
+                    .findProperties()
+                    .forEach(
+                            field ->
+                                    assertPlain(
+                                            field.getPrimaryType(),
+                                            place + "." + field.getName(),
+                                            seen));
+        }
     }
 }

@@ -66,7 +66,7 @@ class OptionEffectsTest {
     void saysThatWritesStopUntilEnoughAreInSync() {
         assertEquals(
                 List.of(
-                        "Group g1: under strategy sync it takes no writes until 3 replicas are in"
+                        "Group g1: under strategy sync it accepts no writes until 3 replicas are in"
                                 + " sync; now it is [n1, n2]"),
                 effects(Map.of(), Map.of("minInSync", "3")));
     }
@@ -75,7 +75,7 @@ class OptionEffectsTest {
     void saysThatSoManyReplicasThereAreNot() {
         assertEquals(
                 List.of(
-                        "Group g1: it has 3 replicas, so that under strategy sync it never takes"
+                        "Group g1: it has 3 replicas, so that under strategy sync it never accepts"
                                 + " writes"),
                 effects(Map.of(), Map.of("minInSync", "4")));
     }
@@ -84,8 +84,8 @@ class OptionEffectsTest {
     void saysWhatCanBeLostWhenFewerAreEnough() {
         List<String> lost =
                 List.of(
-                        "Group g1: what it acknowledges while fewer than 2 replicas are in sync is"
-                                + " lost when their disks are");
+                        "Group g1: messages acknowledged by fewer than 2 replicas are lost if those"
+                                + " disks fail");
         assertEquals(lost, effects(Map.of(), Map.of("minInSync", "1")));
         assertEquals(lost, effects(Map.of(), Map.of("belowMinimum", "degrade")));
     }
@@ -94,8 +94,8 @@ class OptionEffectsTest {
     void saysWhenSendsAreAnsweredUnderAnotherStrategy() {
         assertEquals(
                 List.of(
-                        "Group g1: a send is answered when the master has the message; what it"
-                                + " alone has when it fails goes to its quarantine"),
+                        "Group g1: a send is acknowledged when the master has the message;"
+                                + " unreplicated messages are quarantined if it fails"),
                 effects(Map.of(), Map.of("strategy", "async", "minInSync", "3")));
     }
 
@@ -103,9 +103,9 @@ class OptionEffectsTest {
     void saysThatWritesStopForAMomentWhenTheLogChangesHands() {
         assertEquals(
                 List.of(
-                        "Group g1: a send is answered when more than half of its replicas have the"
-                                + " message",
-                        "Group g1: it takes no writes for about a second, until it has a master"),
+                        "Group g1: a send is acknowledged when more than half of its replicas have"
+                                + " the message",
+                        "Group g1: it accepts no writes for about a second, until it has a master"),
                 effects(Map.of(), Map.of("strategy", "raft")));
     }
 
@@ -126,23 +126,23 @@ class OptionEffectsTest {
         assertEquals(
                 List.of(
                         "Group g1: the oldest messages, beyond 1000 bytes of its log, are deleted"
-                                + " for good within seconds, read or not",
-                        "Group g1: messages older than 71 hours are deleted for good within"
+                                + " permanently within seconds, read or not",
+                        "Group g1: messages older than 71 hours are deleted permanently within"
                                 + " seconds, read or not"),
                 effects(Map.of(), Map.of("retentionHours", "71", "retentionBytes", "1000")));
         assertEquals(List.of(), effects(Map.of(), Map.of("retentionHours", "73")));
         assertEquals(List.of(), effects(Map.of(), Map.of("retentionHours", "0")));
         assertEquals(
                 List.of(
-                        "Group g1: retentionHours is again as each node's own settings say;"
-                                + " messages that these do not keep are deleted for good"),
+                        "Group g1: retentionHours reverts to each node's own setting; messages that"
+                                + " these do not keep are deleted permanently"),
                 effects(Map.of("retentionHours", "72"), Map.of()));
     }
 
     @Test
     void saysWhatTheNodesOwnSettingsDecideAgain() {
         assertEquals(
-                List.of("Group g1: inSyncLagMs is again as each node's own settings say"),
+                List.of("Group g1: inSyncLagMs reverts to each node's own setting"),
                 effects(Map.of("inSyncLagMs", "1000"), Map.of()));
     }
 }

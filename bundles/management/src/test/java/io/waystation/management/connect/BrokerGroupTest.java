@@ -161,7 +161,7 @@ final class BrokerGroupTest {
         refused(group, "n9", "n9 cannot become master of g1: it has no replica of it");
         BrokerGroup silent =
                 GroupReader.decided(record(Set.of(N1, N2)), List.of(said("n1", "master", 900)));
-        refused(silent, "n2", "n2 cannot become master of g1: it does not answer");
+        refused(silent, "n2", "n2 cannot become master of g1: it does not respond");
     }
 
     @Test
@@ -215,7 +215,7 @@ final class BrokerGroupTest {
                 ReplicaChange.removing(all, "n1"));
         assertEquals("", ReplicaChange.removing(group(), "n3").obstacle());
         assertEquals(
-                "1 replicas of g1 would be in sync, and it takes writes from minInSync=2 on",
+                "1 replicas of g1 would be in sync, but writes require minInSync=2",
                 ReplicaChange.removing(group(), "n1").obstacle());
         assertEquals(
                 "n9 has no replica of g1; n1, n2, n3 do",
@@ -223,7 +223,7 @@ final class BrokerGroupTest {
         BrokerGroup alone =
                 GroupReader.decided(record(Set.of(N1)), List.of(said("n1", "master", 900)));
         assertEquals(
-                "nobody but n1 has all of g1 and answers",
+                "n1 is the only reachable in-sync replica of g1",
                 ReplicaChange.removing(alone, "n1").obstacle());
     }
 
@@ -233,7 +233,7 @@ final class BrokerGroupTest {
                 new ReplicaChange("g1", "n4", List.of("n1", "n2", "n3", "n4"), ""),
                 ReplicaChange.adding(group(), "n4"));
         assertEquals(
-                "n2 has a replica of g1 already", ReplicaChange.adding(group(), "n2").obstacle());
+                "n2 already has a replica of g1", ReplicaChange.adding(group(), "n2").obstacle());
     }
 
     @Test
@@ -243,7 +243,7 @@ final class BrokerGroupTest {
         assertTrue(ReplicaChange.adding(group, "n4").isPossible());
         assertTrue(ReplicaChange.removing(group, "n3").isPossible());
         assertEquals(
-                "only 1 of the other 2 replicas of g1 are in sync, and it takes more than half",
+                "only 1 of the other 2 replicas of g1 are in sync, but a majority is required",
                 ReplicaChange.removing(group, "n2").obstacle());
     }
 

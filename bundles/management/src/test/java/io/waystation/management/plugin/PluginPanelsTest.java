@@ -137,9 +137,9 @@ final class PluginPanelsTest {
                     goOn.acquire();
                     return FINE;
                 });
-        assertEquals("no answer within 10 ms", impatient.read().getFirst().problem());
+        assertEquals("no response within 10 ms", impatient.read().getFirst().problem());
         Thread first = asked.take();
-        assertEquals("no answer within 10 ms", impatient.read().getFirst().problem());
+        assertEquals("no response within 10 ms", impatient.read().getFirst().problem());
 
         goOn.release();
         assertTrue(first.join(Duration.ofMinutes(1)));

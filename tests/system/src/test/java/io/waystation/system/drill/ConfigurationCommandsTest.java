@@ -82,7 +82,8 @@ final class ConfigurationCommandsTest {
             Puller puller = client.puller("kept-reader");
             SendReceipt first = PlannedLoad.insist(() -> producer.send(LARGE));
             JsonNode plan = nodes.ask("n1", "config", "set", RETENTION + "=1", "--dry-run");
-            assertTrue(plan.path("effects").toString().contains("are deleted for good"), "" + plan);
+            assertTrue(
+                    plan.path("effects").toString().contains("are deleted permanently"), "" + plan);
             assertEquals(0, puller.minOffset(first.queue()));
             change(1, "n1", "config", "set", RETENTION + "=1", "--revision", "0");
             awaitObeyed(RETENTION, "1");

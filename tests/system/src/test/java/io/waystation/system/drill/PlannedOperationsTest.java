@@ -225,7 +225,7 @@ final class PlannedOperationsTest {
                                     .get(0)
                                     .path("obstacle")
                                     .asText()
-                                    .contains("it takes writes from minInSync=2 on"));
+                                    .contains("writes require minInSync=2"));
             Path groups = nodes.home(removed).resolve("data/groups");
             nodes.await(
                     removed + " keeps its data aside",

@@ -115,7 +115,7 @@ final class QuarantineCommandTest {
 
         assertSays(2, "--yes", waystation(tail.node(), "remove", tail.id()));
         remove(tail);
-        awaitSays("nothing in this node's quarantine", tail.node(), "republish", tail.id());
+        awaitSays("no quarantined tail", tail.node(), "republish", tail.id());
         checkAudit(tail);
     }
 
