@@ -306,6 +306,8 @@ class ConfigurationTest {
             refused(hours, value);
         }
         refused(bytes, "1000000000000001");
+        refused(hours, "3d");
+        assertEquals("72", ConfigurationCatalogue.normalize(hours, "3d"));
     }
 
     @Test

@@ -13,9 +13,9 @@
  *
  * <h2>2. Settings</h2>
  *
- * {@code DeclaredSettings} declares each setting with its type, default, help text and the component that gets it.
- * Before level 20 starts, the launcher writes them into ConfigurationAdmin, one configuration for each {@code
- * ComponentPid}, property names as in the file and values typed (a port or whole number is an {@code Integer} or {@code
+ * {@link io.waystation.spi.settings.catalog.SettingsCatalog} declares each setting with its type, default and description.
+ * Before level 20 starts, the launcher writes all of them into ConfigurationAdmin, under {@code io.waystation.node} and
+ * each role's PID, with property names as in the file and values typed (a port or whole number is an {@code Integer} or {@code
  * Long}, a list a {@code String[]}, the rest {@code String} or {@code Boolean}). A component asks for them:
  *
  * <pre>{@code

@@ -313,8 +313,8 @@ public final class LocalClusterCommand extends CommandGroup {
     @Command(
             name = "stop",
             description = {
-                "Stops all nodes (SIGTERM) and waits until they have ended.",
-                "Their data stays: local-cluster start goes on with it."
+                "Stops all nodes (SIGTERM) and waits until they have exited.",
+                "Their data is kept for the next 'local-cluster start'."
             })
     static final class Stop extends OnCluster {
         @Override
