@@ -13,6 +13,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.node.BrokerFixture.Client;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.Term;
+import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -93,6 +96,26 @@ final class MembershipTest {
         assertNotified(member);
         RemotingCommand again = pull("g", "T", 0, 0, 0, "").remove("subVersion");
         assertEquals(List.of("for B"), bodies(member.call(again.add("subVersion", 2))));
+    }
+
+    /** Requests from several broker groups can block all callback threads of a client. */
+    @Test
+    void sendsNoRequestToAMemberIfThereAreSeveralBrokerGroups() throws Exception {
+        fixture.routes.publishTopics(
+                new GroupName("broker-b"),
+                new Term(1),
+                List.of(new TopicRoute("RMQ_SYS_TRACE_TOPIC", 1, 1, 6, 0)));
+        Client member = fixture.client();
+        assertCode(0, member.call(heartbeat("c1", "g", "T", "A", 1)));
+        assertNotified(member);
+        assertCode(0, member.call(send("T", 0, "a", "")));
+
+        RemotingCommand pull =
+                pull("g", "T", 0, 0, 0, "").remove("subVersion").remove("expressionType");
+        assertCode(
+                ResponseCode.SUBSCRIPTION_NOT_LATEST,
+                member.call(pull.add("subVersion", 2).add("expressionType", "SQL92")));
+        assertNull(member.asked().poll());
     }
 
     @Test
