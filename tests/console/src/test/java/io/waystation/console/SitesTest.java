@@ -1,6 +1,9 @@
 package io.waystation.console;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.waystation.system.drill.LocalSites;
+import io.waystation.system.server.Ports;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +41,63 @@ final class SitesTest {
             }
             Records.check(test, List.of(home));
         }
+    }
+
+    @Test
+    @CarriesOut(
+            view = "Sites",
+            value = {"PAIR_SITES", "SWITCH_OVER"})
+    void pairsTwoSitesWithATokenAndSwitchesOver(TestInfo test) throws Exception {
+        Browser.assumeInstalled();
+        int port = Ports.freeRow(2);
+        try (ConsoleNode east =
+                        ConsoleNode.start("dr.port=" + port, "node.id=e1", "node.zone=shanghai");
+                ConsoleNode west =
+                        ConsoleNode.start(
+                                "dr.port=" + (port + 1), "node.id=w1", "node.zone=chengdu");
+                Browser browser = Browser.open(east.url(), "en-US")) {
+            ConsoleNode.setUp(browser, east.home());
+            browser.go("/sites");
+            browser.click("#pair-sites");
+            browser.type("#pair-site", "east");
+            browser.type("#pair-mirror", "west");
+            browser.type("#pair-nodes", "127.0.0.1:" + (port + 1));
+            browser.click("#pair-groups vaadin-checkbox");
+            browser.click("#submit");
+            String token = browser.areaText("#pair-token");
+
+            browser.moveTo(west.url());
+            ConsoleNode.setUp(browser, west.home());
+            join(browser, token.substring(0, 40));
+            browser.seeText(".form-problem", "not a complete pairing token");
+            join(browser, token);
+            browser.seeTold("Configured as site west");
+            west.restart(() -> {});
+            east.restart(() -> {});
+            assertTrue(
+                    Files.readString(west.home().resolve("etc/waystation.properties"))
+                            .contains("dr.groups = " + east.brokerGroup()));
+
+            browser.moveTo(east.url());
+            ConsoleNode.signIn(browser);
+            browser.go("/sites");
+            browser.seeText("#sites-picture", "Mirroring");
+            browser.seeText("#sites-picture", "Zone chengdu");
+            browser.picture("sites");
+            browser.clickCell("#links", east.brokerGroup());
+            browser.click("#switchover");
+            browser.click("#confirm");
+            browser.seeTold("Switchover complete");
+            browser.seeText("#links", "west → east");
+            Records.check(test, List.of(east.home()));
+        }
+    }
+
+    private static void join(Browser browser, String token) {
+        browser.go("/sites");
+        browser.click("#join-sites");
+        browser.typeArea("#pair-token", token);
+        browser.click("#submit");
     }
 
     private static void run(Browser browser, String direction, String button, String result) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -154,6 +155,35 @@ final class BackupCommandTest extends ClientTest {
         assertEquals(0, run("backup", "restore", to, "--replace").code());
         node.start();
         assertEquals(List.of("0"), Reading.bodies(readAll()));
+    }
+
+    @Test
+    @Tag("full")
+    void aScheduledBackupIsVerifiedAndListedAfterARestart() throws Exception {
+        send(connect(ClientVersion.V5_5_0).producer("P-" + group), 0);
+        closeClients();
+        node.stop();
+        Files.writeString(
+                node.folder().resolve("etc/waystation.properties"),
+                "\nbackup.directory = " + backup + "\n",
+                StandardOpenOption.APPEND);
+        node.start();
+        await().ignoreExceptions()
+                .until(
+                        () -> {
+                            try (Stream<Path> files = Files.walk(backup)) {
+                                return files.anyMatch(file -> file.endsWith(".verified"));
+                            }
+                        });
+
+        node.kill();
+        node.start();
+        JsonNode runs = json(run("backup", "list", "--json", "--timeout=120"));
+        assertEquals(List.of("BACKUP", "CHECK"), runs.findValuesAsText("kind"));
+        assertEquals(1, runs.get(1).get("messages").asLong());
+        String set = Path.of(runs.get(0).get("folder").asText()).getParent().toString();
+        assertTrue(
+                run("backup", "node-settings", set).out().contains("backup.directory = " + backup));
     }
 
     private Sent send(Producer producer, int number) {

@@ -9,6 +9,7 @@ import io.waystation.spi.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -122,5 +123,12 @@ public final class JmsLog {
     /** Completes when everything appended so far is committed, possibly before returning. */
     public void awaitCommit(Completion completion) {
         pipeline.completeLater(completion);
+    }
+
+    /** Decodes the body of a {@code JMS_STATE} entry. */
+    public static StateChanges changesOf(ByteBuffer body) {
+        StateChanges changes = new StateChanges();
+        JmsEntries.apply(body, changes);
+        return changes;
     }
 }

@@ -12,6 +12,9 @@ import io.waystation.broker.jms.queue.SubscriptionSpec;
 import io.waystation.broker.jms.session.Caller;
 import io.waystation.broker.jms.session.XaBranch;
 import io.waystation.broker.jms.session.XaBranches;
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.RowWriter;
+import io.waystation.broker.jms.store.Table;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -38,8 +42,11 @@ final class AdminRequests {
     private final Catalog catalog;
     private final XaBranches branches;
     private final Bridges bridges;
+    private final Consumer<JmsFields> publisher;
 
-    AdminRequests(QueueStore store, XaBranches branches, Bridges bridges) {
+    AdminRequests(
+            QueueStore store, XaBranches branches, Bridges bridges, Consumer<JmsFields> publisher) {
+        this.publisher = publisher;
         this.store = store;
         this.catalog = store.catalog();
         this.branches = branches;
@@ -75,6 +82,7 @@ final class AdminRequests {
                                     catalog.get(JmsAddress.queue(text(request, "target", "")))
                                             .queue());
             case RETRY -> new BulkTransfer(store, request).retry();
+            case REPUBLISH -> republish(request, cursor);
             case LIST_TRANSACTIONS ->
                     new JmsFields()
                             .with(
@@ -120,6 +128,25 @@ final class AdminRequests {
         Destination destination = catalog.ensure(address, Destination.NO_OWNER);
         catalog.configure(destination, settings);
         bridges.link(destination, topic);
+    }
+
+    /**
+     * The progress is written atomically with the message, so a repeated request adds no duplicate.
+     */
+    private JmsFields republish(JmsFields request, long index) {
+        List<byte[]> messages = request.get(JmsField.MESSAGES, List.of());
+        if (index < 0 || index >= Integer.MAX_VALUE || messages.size() > 1) {
+            throw JmsError.INVALID_REQUEST.exception("Expected one message and its number");
+        }
+        byte[] key = Table.REPUBLISHED.key(number(request, "tail", 0, Long.MAX_VALUE));
+        Row progress = store.rows().get(key);
+        long due = progress == null ? 0 : progress.number();
+        if (!messages.isEmpty() && index >= due) {
+            publisher.accept(JmsFields.decode(messages.getFirst()));
+            due = index + 1;
+            store.rows().put(key, new RowWriter().number(due));
+        }
+        return new JmsFields().with(JmsField.COUNT, (int) due);
     }
 
     private void delete(Destination destination) {

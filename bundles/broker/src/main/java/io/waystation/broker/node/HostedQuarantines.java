@@ -1,6 +1,7 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.group.RecordMessages;
+import io.waystation.broker.jms.session.TailMessages;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineFolder;
 import io.waystation.broker.replica.QuarantinedTail;
@@ -13,6 +14,7 @@ import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.replication.GroupQuarantines;
 import io.waystation.spi.replication.KeptMessage;
 import io.waystation.spi.replication.KeptTail;
+import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -104,6 +106,26 @@ final class HostedQuarantines implements GroupQuarantines {
     private static void read(QuarantinedTail tail, Predicate<KeptMessage> messages) {
         try {
             tail.forEach(frame -> wantsMore(frame, messages));
+        } catch (IOException e) {
+            throw unreadable(tail, e);
+        }
+    }
+
+    @Override
+    public boolean readJms(String id, Predicate<byte[]> envelopes) {
+        QuarantinedTail tail = find(id);
+        if (tail == null) {
+            return false;
+        }
+        TailMessages messages = new TailMessages();
+        try {
+            tail.forEach(
+                    frame ->
+                            frame.kind() != FrameKind.RECORD
+                                    || messages.next(BatchRecord.of(frame.payload())).stream()
+                                            .map(JmsFields::encode)
+                                            .allMatch(envelopes));
+            return true;
         } catch (IOException e) {
             throw unreadable(tail, e);
         }

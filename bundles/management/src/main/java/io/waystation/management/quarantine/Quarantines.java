@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * What the replicas of this node had to cut off their logs, for one operator. Messages are named by
@@ -121,6 +122,31 @@ public final class Quarantines {
         while (progress.test(soFar) && soFar.next() >= 0) {
             soFar = soFar.and(republish(id, soFar.next(), preview));
         }
+    }
+
+    /**
+     * Republishes the JMS messages of a tail, from a number on. Unlike RocketMQ messages, one that
+     * its sender has sent again is not recognized.
+     */
+    @Endpoint(
+            route = "POST /quarantine/{id}/republish-jms",
+            action = "REPUBLISH_QUARANTINE",
+            summary = "Republishes up to 500 JMS messages of a quarantined tail")
+    public Republished republishJms(
+            String id, @Default("0") long from, @Default("false") boolean preview) {
+        Supplier<Republished> work =
+                () -> {
+                    JmsRepublishing republishing =
+                            new JmsRepublishing(cluster.admin(), from, preview);
+                    if (!ask(service -> service.readJms(id, republishing))) {
+                        throw unknown(id);
+                    }
+                    return republishing.page();
+                };
+        return preview
+                ? context.preview(REPUBLISH_QUARANTINE, work)
+                : context.apply(
+                        REPUBLISH_QUARANTINE, new Change(id, "", "from JMS message " + from), work);
     }
 
     private Republished sendAgain(String id, long from, boolean preview) {

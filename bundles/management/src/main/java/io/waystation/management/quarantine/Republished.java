@@ -22,7 +22,9 @@ public record Republished(long next, List<Count> counts) {
         DELAYED("left out: delayed"),
         OF_A_TRANSACTION("left out: of a transaction"),
         DELIVERED("left out: was delayed, or of a transaction"),
-        WITHOUT_TOPIC("left out: its topic does not exist");
+        WITHOUT_TOPIC("left out: its topic does not exist"),
+        TEMPORARY("left out: temporary destination"),
+        TOO_LARGE("left out: above 4 MiB, or only partly in the tail");
 
         private final String text;
 

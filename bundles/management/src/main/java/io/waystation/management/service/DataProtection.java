@@ -2,7 +2,10 @@ package io.waystation.management.service;
 
 import io.waystation.management.auth.ActionGuard;
 import io.waystation.management.backup.BackupSchedule;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.site.LinkSetup;
 import io.waystation.management.state.Controller;
+import io.waystation.management.state.LocalSettings;
 import io.waystation.management.state.PeriodicRefresh;
 import io.waystation.management.transfer.SiteSettings;
 import io.waystation.spi.site.DisasterRecovery;
@@ -28,8 +31,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs scheduled backups, the import of restored settings and a DR link's settings exchange, with
- * or without a console. On a node that needs none of them it starts nothing.
+ * Runs scheduled backups, the import of restored settings and a DR link's pairing and settings
+ * exchange, with or without a console. On a node that needs none of them it starts nothing.
  */
 @Component(
         service = {},
@@ -71,12 +74,14 @@ public final class DataProtection {
             Settings settings,
             BundleContext context,
             @Reference ServiceReference<Management> reference,
-            @Reference NodeTransport transport) {
+            @Reference NodeTransport transport,
+            @Reference NodeCalls calls) {
         this.settings = settings;
         this.context = context;
         this.reference = reference;
         this.transport = transport;
         data = Path.of(settings.data_folder());
+        new LinkSetup(new LocalSettings(context), data).serve(calls);
         if (isRestoring()
                 || settings.dr_nodes().length > 0
                 || !settings.backup_directory().isEmpty()) {

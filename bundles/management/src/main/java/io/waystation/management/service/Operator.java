@@ -33,6 +33,7 @@ import io.waystation.management.cluster.Voters;
 import io.waystation.management.cluster.Zones;
 import io.waystation.management.config.ClusterConfiguration;
 import io.waystation.management.config.NodeNetworks;
+import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.ClusterStatus;
 import io.waystation.management.connect.GroupReader;
@@ -55,6 +56,7 @@ import io.waystation.management.resilience.Resilience;
 import io.waystation.management.retention.RetentionActions;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.setup.NodeSetup;
+import io.waystation.management.site.SitePairing;
 import io.waystation.management.site.Sites;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.KeyValueCache;
@@ -96,6 +98,7 @@ public final class Operator {
     private final ClusterSettings settings;
     private final Quarantines quarantines;
     private final Sites sites;
+    private final SitePairing pairing;
     private final Topics topics;
     private final ConsumerGroups groups;
     private final Messages messages;
@@ -151,6 +154,13 @@ public final class Operator {
         settings = new ClusterSettings(context, parts.shared());
         quarantines = new Quarantines(context, cluster, new LocalBroker(parts.container()));
         sites = new Sites(context, parts.container());
+        pairing =
+                new SitePairing(
+                        context,
+                        parts.nodeCalls(),
+                        () -> parts.self().addresses().keySet(),
+                        () -> brokerGroups.list().stream().map(BrokerGroup::name).toList(),
+                        parts.data());
         topics = new Topics(context, cluster, reader, zones);
         groups = new ConsumerGroups(context, cluster);
         messages = new Messages(context, cluster);
@@ -303,6 +313,10 @@ public final class Operator {
 
     public Sites sites() {
         return sites;
+    }
+
+    public SitePairing pairing() {
+        return pairing;
     }
 
     public Topics topics() {

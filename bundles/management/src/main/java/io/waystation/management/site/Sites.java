@@ -3,6 +3,7 @@ package io.waystation.management.site;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
+import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.Role;
 import io.waystation.spi.GroupName;
@@ -91,6 +92,15 @@ public final class Sites {
         }
     }
 
+    /** A node of either site or the witness, as in {@link DisasterRecovery.SiteNode}. */
+    public record SiteNode(
+            String site,
+            String address,
+            String node,
+            String zone,
+            boolean reachable,
+            List<String> masterOf) {}
+
     public Sites(ActionContext context, BundleContext container) {
         this.context = context;
         this.container = container;
@@ -131,6 +141,25 @@ public final class Sites {
                                             link.reseed(new GroupName(group), site);
                                             return true;
                                         }));
+    }
+
+    /** Returns the nodes of both sites and the witness. */
+    @Endpoint(
+            route = "GET /dr/nodes",
+            action = "SEE_SITES",
+            summary = "Lists the nodes of both sites and the witness")
+    public List<SiteNode> nodes() {
+        return context.read(SEE_SITES, () -> withLink(DisasterRecovery::nodes)).stream()
+                .map(
+                        node ->
+                                new SiteNode(
+                                        node.site(),
+                                        node.address(),
+                                        node.node(),
+                                        node.zone(),
+                                        node.reachable(),
+                                        node.masterOf()))
+                .toList();
     }
 
     private List<Report> move(

@@ -37,4 +37,12 @@ public interface GroupQuarantines {
      * @return false when there is no tail of that id
      */
     boolean remove(String id);
+
+    /**
+     * As {@link #read}, for the encoded envelopes of the JMS messages that were committed in the
+     * tail.
+     */
+    default boolean readJms(String id, Predicate<byte[]> envelopes) {
+        return group(id).isPresent();
+    }
 }

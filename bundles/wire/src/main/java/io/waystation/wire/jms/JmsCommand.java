@@ -31,5 +31,12 @@ public enum JmsCommand {
     /** Rolls a prepared branch back heuristically: {@code XID}. */
     ROLLBACK_TRANSACTION,
     /** Forgets a heuristically completed branch: {@code XID}. */
-    FORGET_TRANSACTION
+    FORGET_TRANSACTION,
+
+    /**
+     * Publishes message number {@code CURSOR} of the quarantined {@code tail} unless that has been
+     * done: {@code [MESSAGES]} with one envelope. Returns as {@code COUNT} the first number that is
+     * still due.
+     */
+    REPUBLISH
 }

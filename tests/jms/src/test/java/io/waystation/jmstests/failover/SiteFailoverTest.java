@@ -21,8 +21,10 @@ import javax.jms.Queue;
 /** One JMS connection through a switchover, the loss of a site and its return. */
 @Tag("full")
 class SiteFailoverTest {
+    private static final String LARGE = "x".repeat(2 << 20);
+
     @Test
-    void aConnectionFollowsThePrimaryAndALostMessageIsQuarantined() throws Exception {
+    void aConnectionFollowsThePrimaryAndALostMessageIsRepublished() throws Exception {
         try (TestCluster sites =
                         new TestCluster(
                                 new ClusterPlan(
@@ -33,6 +35,11 @@ class SiteFailoverTest {
             sites.commandOn("a1", "dr", "switchover", "--to=b", "--yes");
             sites.nodes().kill("a1");
             context.createProducer().send(queue, "lost");
+            context.createProducer().send(queue, LARGE);
+            try (JMSContext transacted = context.createContext(JMSContext.SESSION_TRANSACTED)) {
+                transacted.createProducer().send(queue, "rolled back" + LARGE);
+                transacted.rollback();
+            }
             sites.nodes().kill("b1");
             sites.nodes().restart("a1", TestCluster.LIMIT);
             sites.commandOn("a1", "dr", "failover", "--to=a", "--yes");
@@ -45,7 +52,17 @@ class SiteFailoverTest {
             }
             sites.nodes().start(TestCluster.LIMIT);
             String quarantine = sites.commandOn("b1", "quarantine", "list", "--json");
-            assertTrue(quarantine.contains("\"messages\":1,"), quarantine);
+            String id = quarantine.replaceFirst("(?s).*?\"id\":\"([^\"]+).*", "$1");
+            sites.commandOn("b1", "quarantine", "republish", id, "--jms");
+            String repeated = sites.commandOn("b1", "quarantine", "republish", id, "--jms");
+            assertTrue(repeated.contains("stored already"), repeated);
+            context.createProducer().send(queue, "last");
+            for (String body : List.of("lost", LARGE, "last")) {
+                assertTrue(
+                        body.equals(
+                                consumer.receiveBody(String.class, TestCluster.LIMIT.toMillis())),
+                        () -> body.substring(0, 4));
+            }
         }
     }
 }

@@ -29,6 +29,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -63,6 +64,15 @@ class SiteFencingTest {
         assertEquals(sites.a.status().committed(), sites.b.status().committed());
         assertRefused("no reachable master", () -> sites.a.link().switchover(GROUP, "b"));
         assertEquals(ResponseCode.SUCCESS, sites.a.trySend("unharmed").code());
+    }
+
+    @Test
+    void aGroupOutsideTheLinkIsWritableAtTheMirrorSite() throws Exception {
+        sites.b.setup =
+                new SiteSetup(
+                        "b", "a", true, sites.b.setup.startupWaitMs(), true, Set.of("another"));
+        sites.b.startBrokers();
+        assertEquals(sites.b.send("local", 2), sites.b.read());
     }
 
     @Test

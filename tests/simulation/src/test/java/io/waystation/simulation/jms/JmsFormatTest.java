@@ -31,6 +31,7 @@ import io.waystation.spi.Term;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;
 
@@ -95,6 +96,9 @@ final class JmsFormatTest {
         client.call(WRITE_CHUNK, fields(UPLOAD, 1L).with(BODY, new byte[3]));
         Stream.of(XA_START, XA_END, XA_PREPARE)
                 .forEach(operation -> client.call(operation, branch));
+        client.manage(
+                JmsCommand.REPUBLISH,
+                messages(message(JmsAddress.topic("unsubscribed"), "republished")));
         node.pass(500);
         assertEquals(
                 List.of(Table.DELETED),

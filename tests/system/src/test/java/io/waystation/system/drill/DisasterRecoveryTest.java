@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.drill.cluster.SharedLinkKey;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
 import io.waystation.system.client.Producer;
@@ -14,19 +15,38 @@ import io.waystation.system.client.PushOptions;
 import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.client.Sent;
+import io.waystation.system.release.ConsoleApi;
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.Locations;
+import io.waystation.system.server.MessageServer;
+import io.waystation.system.server.Ports;
+import io.waystation.system.server.Prerequisites;
+import io.waystation.system.server.ServerKind;
+import io.waystation.system.server.ServerSettings;
+import io.waystation.system.server.SmallDisk;
 
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The procedures of docs/disaster-recovery.md, on real nodes with an unmodified RocketMQ client.
@@ -134,6 +154,154 @@ final class DisasterRecoveryTest {
                                     .count()
                             >= 10);
         }
+    }
+
+    @Test
+    @Tag("full")
+    void theRunbookWorksAsPrinted() throws Exception {
+        String manual = Files.readString(Locations.root().resolve("docs/disaster-recovery.md"));
+        List<String> commands =
+                manual.split("## Try it\n```sh\n", 2)[1].split("```", 2)[0].lines().toList();
+        try (LocalSites sites = new LocalSites()) {
+            List<String> primaries = new ArrayList<>();
+            for (String command : commands) {
+                String[] words =
+                        Stream.of(command.replaceFirst("#.*", "").strip().split(" +"))
+                                .skip(1)
+                                .map(
+                                        word ->
+                                                word.startsWith("sites")
+                                                        ? sites.home("")
+                                                                + word.substring("sites".length())
+                                                        : word)
+                                .toArray(String[]::new);
+                CommandLine.Outcome outcome = CommandLine.runHere(words);
+                assertEquals(0, outcome.code(), command + "\n" + outcome);
+                if (words[0].equals("dr")) {
+                    primaries.add(sites.json("b1", "dr status").at("/0/primary").asText());
+                }
+            }
+            assertEquals(List.of("a", "b", "a"), primaries);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void twoActiveSitesShareUsersAndKeepALocalFirstTopicLocal() throws Exception {
+        try (LocalSites sites = new LocalSites()) {
+            String[] nameServers =
+                    sites.start("--nodes 1 --groups 2 --strategy sync").split(";", -1);
+            sites.json("a1", "dr switchover --to b --group g2 --yes");
+            for (String command : List.of("topic create ", "topic local-first ")) {
+                eventually()
+                        .until(
+                                () -> sites.run("a1", command + TOPIC),
+                                outcome -> outcome.code() == 0);
+            }
+            awaitSendsTo("g1", nameServers[0], "a");
+            awaitSendsTo("g2", nameServers[1], "b");
+
+            try (ConsoleApi atA = new ConsoleApi(sites.home("a1"));
+                    ConsoleApi atB = new ConsoleApi(sites.home("b1"))) {
+                atA.createUsers();
+                sites.json("a1", "config set group.g1.retentionHours=720");
+                atB.signIn();
+                eventually()
+                        .until(
+                                () -> atB.get("/client-users").findValuesAsText("accessKey"),
+                                List.of(ConsoleApi.USER)::equals);
+                eventually().until(() -> atB.get("/configuration").toString().contains("\"720\""));
+                eventually()
+                        .until(
+                                atB::metrics,
+                                text ->
+                                        text.contains(
+                                                        "waystation_dr_lag_bytes{broker_group=\"g1\"}"
+                                                            + " 0.0")
+                                                && text.contains(
+                                                        "waystation_dr_epoch{broker_group=\"g2\"}"
+                                                                + " 2.0"));
+            }
+
+            sites.cluster("kill a1");
+            sites.json("b1", "dr failover --to b --yes");
+            assertStored(nameServers[1]);
+        }
+    }
+
+    private void awaitSendsTo(String group, String nameServer, String zone) {
+        try (RocketClient client = ClientVersion.V5_5_0.connect(nameServer, zone)) {
+            Producer producer = client.producer("P");
+            eventually()
+                    .until(
+                            () ->
+                                    IntStream.range(0, 8)
+                                            .mapToObj(i -> send(producer, zone).queue().broker())
+                                            .collect(Collectors.toSet()),
+                            Set.of(group)::equals);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aFullMirrorDiskIsReportedAndDoesNotHarmThePrimary(@TempDir Path keys) throws Exception {
+        SharedLinkKey key = SharedLinkKey.create(keys);
+        int port = Ports.freeRow(2);
+        Path home = ServerKind.WAYSTATION.emptyFolder();
+        Optional<SmallDisk> mounted = SmallDisk.over(home.resolve("data"), 400);
+        Prerequisites.require(mounted.isPresent(), "needs mount namespaces");
+        try (SmallDisk disk = mounted.orElseThrow();
+                MessageServer a = ServerKind.WAYSTATION.create(linked("a", port, key));
+                MessageServer b =
+                        ServerKind.WAYSTATION.create(
+                                linked("b", port, key)
+                                        .withoutConsole()
+                                        .startedBy(disk.commandPrefix()),
+                                home)) {
+            b.start();
+            a.start();
+            Callable<String> status =
+                    () -> CommandLine.tell(a.folder(), "dr", "status", "--json").out();
+            eventually().until(status, text -> text.contains("mirroring"));
+
+            disk.fill("other", 1 << 20);
+            try (RocketClient client = ClientVersion.V5_5_0.connect(a.nameServer())) {
+                Producer producer = client.producer("P");
+                send(producer, "full");
+                eventually().until(status, text -> text.contains("disk is almost full"));
+                send(producer, "unharmed");
+            }
+
+            disk.remove("other");
+            eventually()
+                    .until(
+                            () ->
+                                    CommandLine.tell(
+                                            a.folder(), "dr", "switchover", "--to=b", "--yes"),
+                            outcome -> outcome.code() == 0);
+            assertStored(b.nameServer());
+        }
+    }
+
+    private static ServerSettings linked(String site, int firstPort, SharedLinkKey key) {
+        return ServerSettings.defaults()
+                .with(
+                        List.of(
+                                "dr.site=" + site,
+                                "dr.primary=a",
+                                "dr.port=" + (site.equals("a") ? firstPort : firstPort + 1),
+                                "dr.nodes=a@127.0.0.1:"
+                                        + firstPort
+                                        + ",b@127.0.0.1:"
+                                        + (firstPort + 1),
+                                "dr.tls.keystore=" + key.keyStore(),
+                                "dr.tls.passwordFile=" + key.passwordFile()));
+    }
+
+    private static ConditionFactory eventually() {
+        return Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofMillis(500));
     }
 
     /** Sends ten messages, each until it is acknowledged, and returns the last result. */

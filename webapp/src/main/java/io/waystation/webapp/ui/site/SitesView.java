@@ -6,6 +6,7 @@ import com.vaadin.flow.router.Route;
 
 import io.waystation.management.Action;
 import io.waystation.management.service.Operator;
+import io.waystation.management.site.SitePairing;
 import io.waystation.management.site.Sites;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.LiveView;
@@ -23,15 +24,22 @@ import java.util.function.BiConsumer;
         order = 10,
         icon = VaadinIcon.GLOBE,
         title = "sites.title")
-public final class SitesView extends LiveView<List<Sites.Link>> {
+public final class SitesView extends LiveView<SitesView.Snapshot> {
     private static final long serialVersionUID = 1;
 
     private final DataGrid<Sites.Link> grid = new DataGrid<>();
     private final Rows<Sites.Link> links = new Rows<>(Sites.Link::group);
 
+    private final SitesPicture picture = new SitesPicture();
+
+    /** What the page shows. */
+    public record Snapshot(List<Sites.Link> links, List<Sites.SiteNode> nodes) {}
+
     public SitesView() {
         super("sites.title");
         configureGrid();
+        action(SitePairing.PAIR_SITES, "pair-sites", new PairingDialogs(this)::pair);
+        action(SitePairing.PAIR_SITES, "join-sites", new PairingDialogs(this)::join);
         offer(
                 Sites.SWITCH_OVER,
                 "switchover",
@@ -44,7 +52,7 @@ public final class SitesView extends LiveView<List<Sites.Link>> {
                 Sites.RESEED_MIRROR,
                 "reseed",
                 (sites, link) -> sites.reseed(link.mirror(), link.group()));
-        add(new Paragraph(getTranslation("sites.help")), grid);
+        add(new Paragraph(getTranslation("sites.help")), picture, grid);
     }
 
     private void configureGrid() {
@@ -90,12 +98,16 @@ public final class SitesView extends LiveView<List<Sites.Link>> {
     }
 
     @Override
-    public List<Sites.Link> look(Operator operator) {
-        return operator.sites().isLinked() ? operator.sites().status() : List.of();
+    public Snapshot look(Operator operator) {
+        Sites sites = operator.sites();
+        return sites.isLinked()
+                ? new Snapshot(sites.status(), sites.nodes())
+                : new Snapshot(List.of(), List.of());
     }
 
     @Override
-    public void show(List<Sites.Link> seen) {
-        links.show(seen);
+    public void show(Snapshot seen) {
+        links.show(seen.links);
+        picture.show(seen.nodes, seen.links, this::lag);
     }
 }

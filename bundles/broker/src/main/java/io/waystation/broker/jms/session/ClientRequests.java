@@ -71,6 +71,11 @@ public final class ClientRequests {
         return publisher.publishImported(envelope);
     }
 
+    /** Publishes a quarantined message again, or throws why it cannot. */
+    public void republish(JmsFields envelope) {
+        publisher.republish(envelope);
+    }
+
     /** Applies the timeouts of connections and XA branches. */
     public void expire() {
         connections.expire();

@@ -76,7 +76,26 @@ final class Publisher {
      * Publishes a message from the bridge, chunking its body; returns false if there is no room.
      */
     boolean publishImported(JmsFields envelope) {
-        byte[] body = envelope.get(JmsField.BODY);
+        return publishWhole(envelope, SubscriptionSpec.BRIDGE_CLIENT_ID);
+    }
+
+    /** Validates and publishes an envelope that holds its whole body. */
+    void republish(JmsFields envelope) {
+        byte[] body = envelope.find(JmsField.BODY);
+        JmsFields checked =
+                decode(
+                        envelope.with(JmsField.BODY, null)
+                                .with(JmsField.UPLOAD, null)
+                                .with(JmsField.BODY_LENGTH, null)
+                                .encode());
+        store.payloads().requireRoom(body == null ? 0 : body.length);
+        if (!publishWhole(checked.with(JmsField.BODY, body), "")) {
+            throw JmsError.FULL.exception("The " + checked.get(JmsField.DESTINATION) + " is full");
+        }
+    }
+
+    private boolean publishWhole(JmsFields envelope, String clientId) {
+        byte[] body = envelope.get(JmsField.BODY, new byte[0]);
         int chunkedBytes = body.length > JmsProtocol.CHUNK_BYTES_MAX ? body.length : 0;
         if (chunkedBytes > 0) {
             envelope.with(JmsField.BODY, null)
@@ -88,7 +107,7 @@ final class Publisher {
                 new Plan(
                         envelope,
                         encoded.length + chunkedBytes,
-                        targets(envelope, Destination.NO_OWNER, SubscriptionSpec.BRIDGE_CLIENT_ID));
+                        targets(envelope, Destination.NO_OWNER, clientId));
         if (!plan.targets.stream().allMatch(target -> target.hasRoomFor(1, plan.bytes))) {
             return false;
         }

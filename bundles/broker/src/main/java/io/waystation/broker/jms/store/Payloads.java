@@ -32,8 +32,9 @@ public final class Payloads {
     private final Map<Long, byte[]> uncommitted = new HashMap<>();
     private long liveBytes;
 
-    private record Stored(long position, long id, int length, int references, List<Long> chunks) {
-        static Stored read(Row row) {
+    /** A {@link Table#PAYLOAD} row. */
+    public record Stored(long position, long id, int length, int references, List<Long> chunks) {
+        public static Stored read(Row row) {
             return new Stored(
                     row.keyPart(0), row.number(), row.integer(), row.integer(), row.numbers());
         }

@@ -14,7 +14,7 @@ public final class Row {
     private final byte[] value;
     private int offset;
 
-    Row(byte[] key, byte[] value) {
+    public Row(byte[] key, byte[] value) {
         this.key = key;
         this.value = value;
     }

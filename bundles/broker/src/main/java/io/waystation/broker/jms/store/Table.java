@@ -63,7 +63,13 @@ public enum Table {
     /** No parts: the approximate log bytes of all payloads. */
     PAYLOAD_BYTES('h'),
     /** Payload id: its log position, if it was relocated. */
-    RELOCATED('f');
+    RELOCATED('f'),
+
+    /**
+     * A quarantined tail's fingerprint: the number of the first message that is not republished
+     * yet.
+     */
+    REPUBLISHED('R');
 
     private static final int PREFIX_LENGTH = 2;
 
@@ -87,6 +93,11 @@ public enum Table {
     public byte[] key(String name) {
         byte[] text = name.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(PREFIX_LENGTH + text.length).put(key()).put(text).array();
+    }
+
+    /** Returns whether a JMS key belongs to this table. */
+    public boolean contains(byte[] key) {
+        return key[1] == letter;
     }
 
     static long part(byte[] key, int index) {

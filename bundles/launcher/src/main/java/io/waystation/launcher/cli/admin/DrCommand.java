@@ -8,16 +8,23 @@ import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.host.FileErrors;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 
 @Command(
         name = "dr",
         description = "Shows the link between two sites, and moves the primary role between them.",
         subcommands = {
+            DrCommand.Pair.class,
+            DrCommand.Join.class,
             DrCommand.Status.class,
             DrCommand.Switchover.class,
             DrCommand.Failover.class,
@@ -144,6 +151,95 @@ public final class DrCommand extends CommandGroup {
                     client, "The mirror cannot take over until the snapshot is installed.");
             JsonNode unused = client.post("/dr/reseed", Map.of("site", site, "group", group));
             printStatus(this, client);
+        }
+    }
+
+    @Command(
+            name = "pair",
+            description =
+                    "Configures this cluster as the primary site and prints the secret token for"
+                            + " the mirror. Requires an administrator.")
+    static final class Pair extends ConsoleCommand {
+        @Option(
+                names = "--site",
+                paramLabel = "SITE",
+                required = true,
+                description = "The permanent name of this site.")
+        private String site = "";
+
+        @Option(
+                names = "--mirror",
+                paramLabel = "SITE",
+                required = true,
+                description = "The permanent name of the mirror site.")
+        private String mirror = "";
+
+        @Option(
+                names = "--mirror-nodes",
+                paramLabel = "HOST:PORT,...",
+                required = true,
+                description = "The dr.port of each mirror node.")
+        private String mirrorNodes = "";
+
+        @Option(
+                names = "--groups",
+                paramLabel = "GROUP,...",
+                description = "The groups to mirror instead of all.")
+        private String groups = "";
+
+        @Option(
+                names = "--witness",
+                paramLabel = "HOST:PORT",
+                description = "The witness, for automatic failover.")
+        private String witness = "";
+
+        @Override
+        public void run(ApiClient client) {
+            JsonNode created =
+                    client.post(
+                            "/dr/pair",
+                            Map.of(
+                                    "site",
+                                    site,
+                                    "mirror",
+                                    mirror,
+                                    "mirrorNodes",
+                                    mirrorNodes,
+                                    "groups",
+                                    groups,
+                                    "witness",
+                                    witness));
+            out().println(isJson() ? created.toString() : created.path("token").asText());
+            out().flush();
+        }
+    }
+
+    @Command(
+            name = "join",
+            description =
+                    "Configures this cluster as the mirror site from its next restart on. Requires"
+                            + " an administrator.")
+    static final class Join extends ConsoleCommand {
+        @Parameters(paramLabel = "FILE", description = "File with the token from 'dr pair'.")
+        private Path file = Path.of("");
+
+        @Option(
+                names = "--as-witness",
+                description = "Configures this node as the witness instead.")
+        private boolean asWitness;
+
+        @Override
+        public void run(ApiClient client) {
+            try {
+                printOne(
+                        client.post(
+                                "/dr/join",
+                                Map.of("token", Files.readString(file), "asWitness", asWitness)),
+                        "site",
+                        "restart");
+            } catch (IOException e) {
+                throw new StartException("Cannot read the token: " + FileErrors.describe(e), e);
+            }
         }
     }
 }

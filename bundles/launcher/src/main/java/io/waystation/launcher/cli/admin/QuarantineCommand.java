@@ -159,6 +159,13 @@ public final class QuarantineCommand extends CommandGroup {
                 description = "Shows the outcome for each topic without changing anything.")
         private boolean isDryRun;
 
+        @Option(
+                names = "--jms",
+                description =
+                        "Republishes the JMS messages instead. One that its sender has resent"
+                                + " arrives twice.")
+        private boolean isJms;
+
         @Override
         public void run(ApiClient client) {
             Map<List<String>, Long> counts = new LinkedHashMap<>();
@@ -166,7 +173,7 @@ public final class QuarantineCommand extends CommandGroup {
             while (from >= 0) {
                 JsonNode some =
                         client.post(
-                                path(id()) + "/republish",
+                                path(id()) + (isJms ? "/republish-jms" : "/republish"),
                                 Map.of("from", from, "preview", isDryRun));
                 for (JsonNode count : some.path("counts")) {
                     counts.merge(

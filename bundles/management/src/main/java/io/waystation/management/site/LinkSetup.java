@@ -1,0 +1,93 @@
+package io.waystation.management.site;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.state.LocalSettings;
+import io.waystation.management.state.SecretFile;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.tls.TlsIdentity;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Writes the settings and the key of a link on this node, for its next start. Thread-safe. */
+public record LinkSetup(LocalSettings settings, Path data) {
+    static final NodeCall<String, Description> DESCRIBE =
+            new NodeCall<>("dr.describe", String.class, Description.class);
+    static final NodeCall<Assignment, Description> CONFIGURE =
+            new NodeCall<>("dr.configure", Assignment.class, Description.class);
+    static final String WITNESS = "witness";
+
+    private static final String KEY_STORE = "etc/dr-link.p12";
+    private static final String PASSWORD_FILE = "etc/dr-link.password";
+
+    /**
+     * A node's settings.
+     *
+     * @param site empty if it has never been paired
+     * @param address of its link port
+     */
+    public record Description(String cluster, String site, String address) {}
+
+    /** Makes a node part of a site. */
+    public record Assignment(String site, PairingToken token) {}
+
+    /** Serves the calls of the node that pairs the site. */
+    public void serve(NodeCalls calls) {
+        calls.serve(DESCRIBE, _ -> describe());
+        calls.serve(CONFIGURE, this::configure);
+    }
+
+    private Description describe() {
+        Map<String, String> all = settings.read();
+        String advertised = all.getOrDefault("advertised.address", "");
+        return new Description(
+                all.getOrDefault("cluster.name", ""),
+                all.getOrDefault("dr.site", ""),
+                (advertised.isEmpty() ? all.get("bind.address") : advertised)
+                        + ":"
+                        + all.get("dr.port"));
+    }
+
+    private synchronized Description configure(Assignment assignment) {
+        PairingToken token = assignment.token;
+        Map<String, String> changes =
+                new TreeMap<>(
+                        Map.of(
+                                "dr.site",
+                                assignment.site,
+                                "dr.tls.keystore",
+                                KEY_STORE,
+                                "dr.tls.passwordFile",
+                                PASSWORD_FILE));
+        if (!assignment.site.equals(WITNESS)) {
+            changes.put("dr.primary", token.primary());
+            changes.put("dr.nodes", String.join(",", token.nodes()));
+            changes.put("dr.groups", String.join(",", token.groups()));
+            changes.put("dr.witness", token.witness());
+        }
+        try {
+            // First, because invalid settings must leave an existing key alone.
+            Map<String, String> unused = settings.change(changes);
+            String password = SecretFile.random();
+            SecretFile.write(data.resolveSibling(PASSWORD_FILE), password + "\n");
+            DurableFiles.replace(
+                    data.resolveSibling(KEY_STORE),
+                    TlsIdentity.parse(token.key()).pkcs12("dr-link", password),
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rw-------")));
+            return describe();
+        } catch (IllegalArgumentException e) {
+            throw new ManagementException(Reason.INVALID, String.valueOf(e.getMessage()), e);
+        } catch (IOException | UncheckedIOException e) {
+            throw new ManagementException(
+                    Reason.FAILED, "Cannot write the link's settings and key: " + e, e);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.waystation.management.site;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.tls.TlsIdentity;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Base64;
+import java.util.List;
+
+/**
+ * Everything that a node needs to take part in a link. It contains the link's private key.
+ *
+ * @param nodes the value of {@code dr.nodes}
+ * @param groups that are mirrored; empty for all
+ * @param witness its address; may be empty
+ * @param key with its certificate, as PEM
+ */
+public record PairingToken(
+        String cluster,
+        String primary,
+        String mirror,
+        List<String> nodes,
+        List<String> groups,
+        String witness,
+        String key) {
+    private static final String PREFIX = "wsp1_";
+    private static final int CHARS_MAX = 32_000;
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+
+    /** Parses a token; white space that mail or a terminal has added is ignored. */
+    static PairingToken parse(String text) {
+        String compact = text.replaceAll("[\\s\\x{FEFF}]", "");
+        if (compact.startsWith(PREFIX) && compact.length() <= CHARS_MAX) {
+            try {
+                PairingToken token =
+                        JSON.readValue(
+                                Base64.getUrlDecoder().decode(compact.substring(PREFIX.length())),
+                                PairingToken.class);
+                if (token != null) {
+                    TlsIdentity unused = TlsIdentity.parse(token.key);
+                    return token;
+                }
+            } catch (IOException | IllegalArgumentException | WaystationException e) {
+                // The cause could quote the key.
+            }
+        }
+        throw new ManagementException(
+                Reason.INVALID,
+                "This is not a complete pairing token. Copy it again from the primary site");
+    }
+
+    String encode() {
+        try {
+            return PREFIX
+                    + Base64.getUrlEncoder()
+                            .withoutPadding()
+                            .encodeToString(JSON.writeValueAsBytes(this));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "PairingToken" + nodes;
+    }
+}

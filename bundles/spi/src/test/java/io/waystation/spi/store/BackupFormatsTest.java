@@ -1,0 +1,78 @@
+package io.waystation.spi.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogFrame;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Version 1 of the files beside a backed-up or restored store stays readable, and damage is
+ * detected.
+ */
+final class BackupFormatsTest {
+    private static final String SETTINGS =
+"""
+AQEdOTH8R9ldsObI/ZB3hXGnxRTAbMMb15qz6OaKACTcxvAVTLjCKFQpEH6AuhZ5ApEw9wgbzpcn
+838MjNV7JFN+59geW17Udf/9W4dWXYhddj5aOyoMoNZPgz62U81NcXe7Q34Ls2HOSx+Kozw5uxIE
+GjuXyi1yQheX7Oa0NfbnG4SI07TyEst/Tnfvjw8r/pHoiR//oLubt8ZhIhsdpaU7Sg==
+""";
+    private static final String RESTORE_LOG =
+            "00000001 01 0000000000000007 0001000000000000 02 00000000 00";
+
+    @TempDir Path directory;
+
+    @Test
+    void readsEncryptedSettings() throws IOException {
+        Path file =
+                Files.write(
+                        directory.resolve("settings"), Base64.getMimeDecoder().decode(SETTINGS));
+        assertEquals(
+                new BackupSettings(
+                        Map.of("access-control", "on"),
+                        Map.of("group.g1.retentionHours", "720"),
+                        "node.id = n1\n"),
+                BackupSettings.read(file, "fixture"));
+    }
+
+    @Test
+    void rejectsTruncatedSettings() throws IOException {
+        Path file = directory.resolve("settings");
+        new BackupSettings(Map.of("access-control", "on"), Map.of(), "").write(file, "");
+        byte[] whole = Files.readAllBytes(file);
+        for (int length = 0; length < whole.length; length++) {
+            Files.write(file, Arrays.copyOf(whole, length));
+            assertThrows(WaystationException.class, () -> BackupSettings.read(file, ""));
+        }
+    }
+
+    @Test
+    void readsARestoreLogOnlyIfItIsComplete() throws IOException {
+        byte[] whole = HexFormat.of().parseHex(RESTORE_LOG.replace(" ", ""));
+        Files.write(RestoreLog.in(directory), whole);
+        List<LogFrame> frames = new ArrayList<>();
+        RestoreLog.read(directory, frames::add);
+        assertEquals(
+                List.of(new LogFrame(7, Term.of(1, 0, 0), FrameKind.NO_OP, ByteBuffer.allocate(0))),
+                frames);
+
+        Files.write(RestoreLog.in(directory), Arrays.copyOf(whole, whole.length - 1));
+        assertThrows(IOException.class, () -> RestoreLog.read(directory, frames::add));
+    }
+}
