@@ -122,7 +122,7 @@ final class ClientUsersTest {
         browser.clickCell("#client-users", "shop");
         browser.click("#remove-client-user");
         browser.click("#confirm");
-        browser.seeTold("The last client user stays while access control is on");
+        browser.seeTold("The last client user cannot be removed while access control is on");
         browser.click("#switch-access-control");
         browser.seeText("#preview", "Anyone who can reach");
         browser.click("#submit");

@@ -4,13 +4,21 @@ import com.vaadin.flow.component.Component;
 
 import io.waystation.management.ManagementException;
 
-/** What the service refuses, in the reader's language. */
+/** Formats management errors for display. */
 public final class ErrorMessages {
 
     private ErrorMessages() {}
 
-    /** Its kind as a sentence, and what exactly it was. */
+    /**
+     * Returns the translated message, or the translated category followed by the English detail.
+     */
     public static String text(Component view, ManagementException problem) {
-        return view.getTranslation("problem." + problem.reason()) + " " + problem.getMessage();
+        return problem.text()
+                .map(text -> view.getTranslation(text.key(), text.arguments().toArray()))
+                .orElseGet(
+                        () ->
+                                view.getTranslation("problem." + problem.reason())
+                                        + " "
+                                        + problem.getMessage());
     }
 }

@@ -61,14 +61,16 @@ public record ClientUser(
                     if (name.isEmpty() || !NAME.matcher(name).matches()) {
                         throw new ManagementException(
                                 Reason.INVALID,
-                                "'" + name + "' is no name, and no beginning of one with a '*'");
+                                "'"
+                                        + name
+                                        + "' is neither a valid name nor a prefix followed by '*'");
                     }
                     if (!PERMISSIONS.contains(permission)) {
                         throw new ManagementException(
                                 Reason.INVALID,
                                 "'"
                                         + permission
-                                        + "' is none of "
+                                        + "' must be one of "
                                         + String.join(", ", PERMISSIONS));
                     }
                 });

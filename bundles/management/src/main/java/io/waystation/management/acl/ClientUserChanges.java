@@ -2,6 +2,7 @@ package io.waystation.management.acl;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.acl.StoredClientUsers.Secret;
 import io.waystation.management.state.SecretFile;
 import io.waystation.spi.access.ClientKeys;
@@ -25,8 +26,7 @@ final class ClientUserChanges {
         wanted.check();
         ClientUser.checkKey(() -> ClientKeys.checkSecretKey(secretKey));
         if (StoredClientUsers.find(seen, wanted.accessKey()).isPresent()) {
-            throw new ManagementException(
-                    Reason.CONFLICT, "There is a client user " + wanted.accessKey() + " already");
+            throw Rejection.ALREADY_EXISTS.exception(wanted.accessKey());
         }
         return withNode(seen, StoredClientUsers.put(new Secret(wanted, secretKey)));
     }
@@ -52,9 +52,7 @@ final class ClientUserChanges {
         wanted.check();
         Secret now = existing(seen, wanted.accessKey());
         if (!now.user().equals(shown)) {
-            throw new ManagementException(
-                    Reason.CONFLICT,
-                    "Somebody changed it meanwhile; now it is " + now.user().describe());
+            throw Rejection.MODIFIED.exception(now.user().describe());
         }
         return StoredClientUsers.put(new Secret(wanted, now.secretKey()));
     }
@@ -65,8 +63,7 @@ final class ClientUserChanges {
     static Map<String, String> remove(Map<String, String> seen, String accessKey) {
         Secret gone = existing(seen, accessKey);
         if (StoredClientUsers.isOn(seen) && StoredClientUsers.shown(seen).size() == 1) {
-            throw new ManagementException(
-                    Reason.INVALID, "The last client user stays while access control is on");
+            throw Rejection.LAST_CLIENT_USER.exception();
         }
         return StoredClientUsers.remove(gone.user().accessKey());
     }
@@ -87,8 +84,7 @@ final class ClientUserChanges {
      */
     static Map<String, String> control(Map<String, String> seen, boolean isOn) {
         if (isOn && StoredClientUsers.shown(seen).isEmpty()) {
-            throw new ManagementException(
-                    Reason.INVALID, "There are no client users: nobody could send or receive");
+            throw Rejection.NO_CLIENT_USERS.exception();
         }
         return StoredClientUsers.control(isOn);
     }

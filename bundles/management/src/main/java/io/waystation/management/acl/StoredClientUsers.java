@@ -144,7 +144,7 @@ final class StoredClientUsers {
     private static Map<String, String> write(String accessKey, String text) {
         if (text.length() > PARTS_MAX * PART_CHARS) {
             throw new IllegalArgumentException(
-                    "These are too many permissions for one user: name beginnings with a '*'");
+                    "Too many permissions for one user; use prefixes that end in '*'");
         }
         Map<String, String> values = new LinkedHashMap<>();
         for (int i = 0; i < PARTS_MAX; i++) {

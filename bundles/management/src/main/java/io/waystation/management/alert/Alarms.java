@@ -4,7 +4,7 @@ import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.connect.ClusterStatus;
 import io.waystation.management.state.KeyValueCache;
@@ -53,8 +53,7 @@ public final class Alarms {
                                     .flatMap(Optional::stream)
                                     .toList();
                     if (receivers.isEmpty()) {
-                        throw new ManagementException(
-                                Reason.INVALID, "Nobody is to be told: save an address first");
+                        throw Rejection.NO_RECEIVERS.exception();
                     }
                     receivers.forEach(
                             receiver -> receiver.tell(Map.of("text", TEXT, "event", "test")));

@@ -5,7 +5,7 @@ import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.state.KeyValueCache;
 
@@ -90,9 +90,7 @@ public final class ClusterSettings {
                                     Setting setting = change.getKey();
                                     String text = setting.shown(setting.in(now));
                                     if (!text.equals(seen.getOrDefault(setting, text))) {
-                                        throw new ManagementException(
-                                                Reason.CONFLICT,
-                                                setting + " is " + text + " by now: look again");
+                                        throw Rejection.MODIFIED.exception(setting + "=" + text);
                                     }
                                     return change.getValue();
                                 }));

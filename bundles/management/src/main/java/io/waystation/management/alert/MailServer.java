@@ -70,7 +70,9 @@ record MailServer(URI uri, String user, String password, String from, String to,
             throw new AddressException("nobody");
         } catch (AddressException e) {
             throw new ManagementException(
-                    Reason.INVALID, addresses + " is no mail address: " + e.getMessage(), e);
+                    Reason.INVALID,
+                    addresses + " is not a valid mail address: " + e.getMessage(),
+                    e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.waystation.management.auth;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.state.KeyValueCache;
 
@@ -73,10 +74,7 @@ public final class Accounts {
     static String name(String typed) {
         String name = typed.strip().toLowerCase(Locale.ROOT);
         if (!NAME.matcher(name).matches()) {
-            throw new ManagementException(
-                    Reason.INVALID,
-                    "A user's name has 1 to 63 letters, digits, '.', '_', '@' and '-', and begins"
-                            + " with a letter or digit");
+            throw Rejection.USER_NAME.exception();
         }
         return name;
     }
@@ -97,8 +95,7 @@ public final class Accounts {
                 password,
                 seen -> {
                     if (!all(seen).isEmpty()) {
-                        throw new ManagementException(
-                                Reason.CONFLICT, "Somebody else was first: sign in");
+                        throw Rejection.ALREADY_SET_UP.exception();
                     }
                 });
     }
@@ -111,8 +108,7 @@ public final class Accounts {
                 seen -> {
                     condition.accept(seen);
                     if (find(seen, name).isPresent()) {
-                        throw new ManagementException(
-                                Reason.CONFLICT, "There is a user " + name + " already");
+                        throw Rejection.ALREADY_EXISTS.exception(name);
                     }
                     return put(new Account(name, role, hash, 0, 0, versionAfter(seen)));
                 });
@@ -156,7 +152,7 @@ public final class Accounts {
     }
 
     private static ManagementException wrong() {
-        return new ManagementException(Reason.WRONG_SECRET, "Name or password is wrong");
+        return new ManagementException(Reason.WRONG_SECRET, "Incorrect name or password");
     }
 
     private void refuseLocked(Account account) {
@@ -214,9 +210,7 @@ public final class Accounts {
                 seen -> {
                     Account account = existing(seen, shown.name());
                     if (account.role() != shown.role()) {
-                        throw new ManagementException(
-                                Reason.CONFLICT,
-                                shown.name() + " is " + account.role() + " by now");
+                        throw Rejection.MODIFIED.exception(account.role());
                     }
                     keepAnAdministrator(seen, account);
                     return put(
@@ -239,7 +233,8 @@ public final class Accounts {
                     Account account = existing(seen, name);
                     if (account.secretsVersion() != known.secretsVersion()) {
                         throw new ManagementException(
-                                Reason.CONFLICT, name + " was changed meanwhile: look again");
+                                Reason.CONFLICT,
+                                name + " was modified concurrently; reload and retry");
                     }
                     return put(account.withSecrets(account.role(), hash, versionAfter(seen)));
                 });
@@ -268,7 +263,7 @@ public final class Accounts {
                         .filter(other -> other.role() == Role.ADMINISTRATOR)
                         .allMatch(other -> other.name().equals(account.name()));
         if (account.role() == Role.ADMINISTRATOR && isLast) {
-            throw new ManagementException(Reason.INVALID, "The last administrator stays one");
+            throw Rejection.LAST_ADMINISTRATOR.exception();
         }
     }
 }

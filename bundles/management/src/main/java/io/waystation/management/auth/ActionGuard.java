@@ -5,6 +5,7 @@ import io.waystation.management.Action;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.audit.AuditEntry;
 import io.waystation.management.audit.AuditStore;
@@ -101,7 +102,8 @@ public final class ActionGuard {
                 .orElseThrow(
                         () ->
                                 new ManagementException(
-                                        Reason.NOT_SIGNED_IN, "This session is over: sign in"));
+                                        Reason.NOT_SIGNED_IN,
+                                        "The session has ended; sign in again"));
     }
 
     /** Whether what a session stands on is still as it was when it began. */
@@ -125,8 +127,7 @@ public final class ActionGuard {
     private void check(Session session, Action action, Role least) {
         sessions.use(session);
         if (!permits(session, action, least)) {
-            throw new ManagementException(
-                    Reason.NOT_ALLOWED, "This takes the role " + least + ", which you do not have");
+            throw Rejection.ROLE_REQUIRED.exception(least);
         }
     }
 

@@ -2,6 +2,7 @@ package io.waystation.management.auth;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.plugin.PluginFile;
 import io.waystation.management.state.KeyValueCache;
@@ -40,10 +41,7 @@ public record ApiTokenStore(KeyValueCache store) {
     /** Returns the secret. */
     String create(ApiToken token) {
         if (!NAME.matcher(token.name()).matches()) {
-            throw new ManagementException(
-                    Reason.INVALID,
-                    "A token's name has 1 to 50 letters, digits, '.', '_' and '-', and begins with"
-                            + " a letter or digit");
+            throw Rejection.TOKEN_NAME.exception();
         }
         byte[] random = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(random);

@@ -1,7 +1,7 @@
 package io.waystation.management.auth;
 
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -45,9 +45,7 @@ public final class Passwords {
      */
     String hash(String password) {
         if (password.length() < CHARS_MIN || password.length() > CHARS_MAX) {
-            throw new ManagementException(
-                    Reason.INVALID,
-                    "A password has " + CHARS_MIN + " to " + CHARS_MAX + " characters");
+            throw Rejection.PASSWORD_LENGTH.exception(CHARS_MIN, CHARS_MAX);
         }
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);

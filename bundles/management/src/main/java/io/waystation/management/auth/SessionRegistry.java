@@ -70,7 +70,8 @@ public final class SessionRegistry {
      */
     void check(Session session) {
         if (isOver(session)) {
-            throw new ManagementException(Reason.NOT_SIGNED_IN, "This session is over: sign in");
+            throw new ManagementException(
+                    Reason.NOT_SIGNED_IN, "The session has ended; sign in again");
         }
     }
 
@@ -91,7 +92,7 @@ public final class SessionRegistry {
         removeThoseThatAreOver();
         Session session = sessions.get(id);
         if (session == null) {
-            throw new ManagementException(Reason.NOT_FOUND, "That session is over already");
+            throw new ManagementException(Reason.NOT_FOUND, "That session has already ended");
         }
         return session;
     }

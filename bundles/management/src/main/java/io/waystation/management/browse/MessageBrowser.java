@@ -6,6 +6,7 @@ import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.Requests;
 import io.waystation.management.messaging.FoundMessage;
@@ -94,7 +95,7 @@ public final class MessageBrowser {
     private boolean exists(String topic) {
         boolean exists = cluster.hasTopic(topic);
         if (!exists && !Names.isDlqTopic(topic)) {
-            throw new ManagementException(Reason.NOT_FOUND, "Topic " + topic + " does not exist");
+            throw Rejection.NO_TOPIC.exception(topic);
         }
         return exists;
     }

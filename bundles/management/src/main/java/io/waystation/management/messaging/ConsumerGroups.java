@@ -8,6 +8,7 @@ import io.waystation.management.Change;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.connect.Cluster;
 import io.waystation.management.connect.ConsumerGroup;
@@ -150,11 +151,10 @@ public final class ConsumerGroups {
                 () -> {
                     if (retriesMax < 0) {
                         throw new ManagementException(
-                                Reason.INVALID, "The number of retries is negative");
+                                Reason.INVALID, "The number of retries must not be negative");
                     }
                     if (isThere(group)) {
-                        throw new ManagementException(
-                                Reason.CONFLICT, "There is a group " + group + " already");
+                        throw Rejection.ALREADY_EXISTS.exception(group);
                     }
                     cluster.admin().putGroup(new SubscriptionGroupConfig(group, retriesMax));
                 });
@@ -218,16 +218,12 @@ public final class ConsumerGroups {
                 new Change(group, "", moves.toString()),
                 () -> {
                     if (!cluster.admin().members(group).isEmpty()) {
-                        throw new ManagementException(
-                                Reason.CONFLICT,
-                                "The group has connected members. Stop them first.");
+                        throw Rejection.MEMBERS_CONNECTED.exception();
                     }
                     Puller puller = cluster.client().puller(group);
                     for (OffsetMove move : moves) {
                         if (puller.committed(queue(move)).orElse(-1) != move.from()) {
-                            throw new ManagementException(
-                                    Reason.CONFLICT,
-                                    "The offsets have changed since the preview. Preview again.");
+                            throw Rejection.OFFSETS_CHANGED.exception();
                         }
                     }
                     moves.forEach(move -> puller.commit(queue(move), move.to()));

@@ -6,6 +6,7 @@ import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.cluster.Zone;
 import io.waystation.management.cluster.Zones;
@@ -98,8 +99,7 @@ public final class Topics {
                 new Change(topic.name(), "", topic.describe()),
                 () -> {
                     if (current(topic.name()).isPresent()) {
-                        throw new ManagementException(
-                                Reason.CONFLICT, "There is a topic " + topic.name() + " already");
+                        throw Rejection.ALREADY_EXISTS.exception(topic.name());
                     }
                     cluster.admin().putTopic(config(topic));
                 });
@@ -128,9 +128,7 @@ public final class Topics {
                                                             Reason.NOT_FOUND,
                                                             "There is no topic " + wanted.name()));
                     if (!now.equals(seen)) {
-                        throw new ManagementException(
-                                Reason.CONFLICT,
-                                "Somebody changed it meanwhile; now it is " + now.describe());
+                        throw Rejection.MODIFIED.exception(now.describe());
                     }
                     cluster.admin().changeTopic(config(wanted));
                 });
@@ -221,7 +219,7 @@ public final class Topics {
 
     private static void checkName(String topic) {
         if (!Topic.isUserTopic(topic)) {
-            throw new ManagementException(Reason.INVALID, "That name is the system's own");
+            throw Rejection.RESERVED_TOPIC.exception(topic);
         }
     }
 
@@ -244,7 +242,7 @@ public final class Topics {
     private static void checkQueues(int queues) {
         if (queues < 1 || queues > QUEUES_MAX) {
             throw new ManagementException(
-                    Reason.INVALID, "A topic has 1 to " + QUEUES_MAX + " queues");
+                    Reason.INVALID, "A topic must have 1 to " + QUEUES_MAX + " queues");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.waystation.management.plugin;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,18 +36,16 @@ public record PluginFile(String symbolicName, String version, String imports, St
      */
     public static PluginFile read(byte[] jar) {
         if (jar.length > BYTES_MAX) {
-            throw new ManagementException(Reason.INVALID, "A plugin has at most 64 MiB");
+            throw new ManagementException(Reason.INVALID, "A plugin must not exceed 64 MiB");
         }
         Attributes manifest = manifest(jar).getMainAttributes();
         String declared = manifest.getValue("Bundle-SymbolicName");
         if (declared == null) {
-            throw new ManagementException(
-                    Reason.INVALID,
-                    "It is no OSGi bundle: its manifest has no Bundle-SymbolicName");
+            throw Rejection.NOT_A_BUNDLE.exception();
         }
         String name = declared.split(";", -1)[0].strip();
         if (!NAME.matcher(name).matches() || manifest.getValue("Fragment-Host") != null) {
-            throw new ManagementException(Reason.INVALID, "It is no plugin: " + name);
+            throw new ManagementException(Reason.INVALID, "The bundle is not a plugin: " + name);
         }
         return new PluginFile(
                 name,
@@ -59,13 +58,12 @@ public record PluginFile(String symbolicName, String version, String imports, St
         try (JarInputStream in = new JarInputStream(new ByteArrayInputStream(jar))) {
             Manifest manifest = in.getManifest();
             if (manifest == null) {
-                throw new ManagementException(
-                        Reason.INVALID, "It is no jar, or its manifest is not its first entry");
+                throw Rejection.NOT_A_JAR.exception();
             }
             return manifest;
         } catch (IOException e) {
             throw new ManagementException(
-                    Reason.INVALID, "It cannot be read: " + e.getMessage(), e);
+                    Reason.INVALID, "The file cannot be read: " + e.getMessage(), e);
         }
     }
 

@@ -184,7 +184,8 @@ public final class Plugins {
                     Path file = file(bundle(plugin)).orElseThrow();
                     if (!file.startsWith(folder)) {
                         throw new ManagementException(
-                                Reason.INVALID, "It belongs to the installation, not to this node");
+                                Reason.INVALID,
+                                "The plugin is part of the installation and cannot be removed");
                     }
                     try {
                         Files.deleteIfExists(file);

@@ -42,6 +42,8 @@ final class MessageSearchForm extends Div {
     MessageSearchForm(ConsoleView view, Runnable search) {
         addClassNames("panel", "search");
         queue.setId("queue");
+        queue.setItems(List.of());
+        queue.addCustomValueSetListener(event -> queue.setValue(event.getDetail().strip()));
         queue.setPlaceholder(getTranslation("messages.allQueues"));
         queue.setClearButtonVisible(true);
         offset.setErrorMessage(getTranslation("messages.badOffset"));

@@ -1,0 +1,58 @@
+package io.waystation.management;
+
+import io.waystation.management.ManagementException.Reason;
+
+import java.text.MessageFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Common reasons for rejecting a user's request. The console translates each by the text key {@code
+ * rejection.NAME}; the API and the audit log get the English message.
+ */
+public enum Rejection {
+    ALREADY_EXISTS(Reason.CONFLICT, "The name {0} is already in use"),
+    MODIFIED(Reason.CONFLICT, "Another user has changed this entry; reload it. Current value: {0}"),
+    LAST_CLIENT_USER(
+            Reason.INVALID, "The last client user cannot be removed while access control is on"),
+    NO_CLIENT_USERS(Reason.INVALID, "Add a client user before you enable access control"),
+    NO_RECEIVERS(Reason.INVALID, "Save a webhook URL or a mail server and recipients first"),
+    USER_NAME(
+            Reason.INVALID,
+            "A user name must have 1 to 63 letters, digits or the characters . _ @ - and start with"
+                    + " a letter or digit"),
+    TOKEN_NAME(
+            Reason.INVALID,
+            "A token name must have 1 to 50 letters, digits or the characters . _ - and start with"
+                    + " a letter or digit"),
+    ALREADY_SET_UP(Reason.CONFLICT, "An administrator already exists; sign in instead"),
+    LAST_ADMINISTRATOR(Reason.INVALID, "The last administrator cannot be removed or demoted"),
+    ROLE_REQUIRED(Reason.NOT_ALLOWED, "This action requires the role {0}"),
+    PASSWORD_LENGTH(Reason.INVALID, "A password must have {0} to {1} characters"),
+    MEMBERS_CONNECTED(Reason.CONFLICT, "The consumer group has connected members; stop them first"),
+    OFFSETS_CHANGED(Reason.CONFLICT, "The offsets have changed since the preview; preview again"),
+    RESERVED_TOPIC(Reason.INVALID, "The topic name {0} is reserved for the system"),
+    NO_TOPIC(Reason.NOT_FOUND, "Topic {0} does not exist"),
+    NOT_A_BUNDLE(
+            Reason.INVALID,
+            "The file is not an OSGi bundle: its manifest has no Bundle-SymbolicName"),
+    NOT_A_JAR(Reason.INVALID, "The file is not a JAR, or its manifest is not the first entry");
+
+    private final Reason reason;
+    private final String pattern;
+
+    Rejection(Reason reason, String pattern) {
+        this.reason = reason;
+        this.pattern = pattern;
+    }
+
+    /** Creates the exception, with the values of the message's placeholders. */
+    public ManagementException exception(Object... arguments) {
+        List<String> values = Stream.of(arguments).map(String::valueOf).toList();
+        return new ManagementException(
+                reason,
+                MessageFormat.format(pattern, values.toArray()),
+                null,
+                new ManagementException.Text("rejection." + name(), values));
+    }
+}

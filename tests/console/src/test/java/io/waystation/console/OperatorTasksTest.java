@@ -1,0 +1,234 @@
+package io.waystation.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Waystation;
+import io.waystation.system.client.ClientVersion;
+import io.waystation.system.client.PushOptions;
+import io.waystation.system.client.RocketClient;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+import java.io.IOException;
+import java.time.LocalDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Everyday tasks on a cluster with traffic, from a browser in another time zone than the nodes.
+ * Takes the screenshots of the manual.
+ */
+@Tag("full")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class OperatorTasksTest {
+    private static final String HISTORY = "order-history";
+    private static final String REFUNDS = "refunds";
+    private static final String FAILING = "refund-service";
+    private static final String LAGGING = "warehouse-export";
+
+    @AutoClose private ConsoleCluster cluster;
+    @AutoClose private Browser browser;
+    private Waystation client;
+    private ShopTraffic traffic;
+
+    @BeforeAll
+    void start() throws IOException {
+        Browser.assumeInstalled();
+        cluster = ConsoleCluster.start(2);
+        client = Waystation.connect(ClientOptions.of(cluster.nodes().nameServers()));
+        traffic = new ShopTraffic(client);
+        traffic.fill(HISTORY, 10_000);
+        traffic.subscribe(LAGGING, HISTORY);
+        browser = Browser.open(cluster.url(), "en-US");
+        ConsoleNode.setUp(browser, cluster.home("n1"));
+    }
+
+    @AfterAll
+    void stopClients() {
+        if (traffic != null) {
+            traffic.close();
+            client.close();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void reachesTheNewestOfTenThousandMessages() {
+        browser.go("/messages");
+        browser.type("#topic", HISTORY);
+        browser.seeText("#page-status", "1–50 of 10,000");
+        assertTrue(browser.firstRow("#messages").contains("order-9999"));
+        browser.clickCell("#messages", "order-9999");
+        browser.seeText("#detail", "\"orderId\" : 9999");
+        browser.picture("manual-messages");
+        assertEquals(10_000, browser.download("#export-json").lines().distinct().count());
+        browser.click("#next-page");
+        browser.seeText("#page-status", "51–100 of 10,000");
+        browser.click("#previous-page");
+        browser.seeText("#messages", "order-9999");
+    }
+
+    @Test
+    @Order(2)
+    void filtersAndTailsMessages() {
+        browser.go("/messages?topic=" + HISTORY);
+        browser.type("#what", "ORDER-123");
+        browser.click("#find");
+        browser.seeText("#page-status", "1–10,000 of 10,000. Matches: 11.");
+        browser.type("#tag", "paid");
+        browser.click("#find");
+        browser.seeText("#page-status", "Matches: 5.");
+
+        browser.go("/messages?topic=" + ShopTraffic.ORDERS);
+        browser.type("#queue", "g1/0");
+        browser.type("#offset", "ten");
+        browser.click("#find");
+        browser.seeText("#offset", "Enter a whole number");
+        browser.type("#offset", "2");
+        browser.click("#find");
+        browser.seeText("#page-status", "1–3 of 3");
+        browser.click("#live");
+        browser.seeTextGone("#page-status", "1–3 of 3");
+        String before = browser.firstRow("#messages");
+        browser.until("a new message", () -> !browser.firstRow("#messages").equals(before));
+    }
+
+    @Test
+    @Order(3)
+    void resendsAThousandDeadLettersOnce() throws Exception {
+        traffic.fill(REFUNDS, 1_000);
+        Api api = new Api(cluster.url());
+        api.signIn(ConsoleNode.ADMINISTRATOR, ConsoleNode.PASSWORD);
+        String route = "/groups/" + FAILING + "/dead-letters";
+        try (RocketClient rocket = ClientVersion.V5_5_0.connect(cluster.nodes().nameServers())) {
+            rocket.pushConsumer(
+                    PushOptions.of(FAILING, REFUNDS).retriedAtMost(0), message -> false);
+            cluster.await("1,000 dead letters", () -> api.get(route).contains("\"pending\":1000"));
+        }
+        browser.go("/groups/details?name=" + FAILING);
+        browser.seeText("#dead-letter-count", "1,000 / 1,000");
+        browser.click("#dead-letters");
+        browser.seeText("#messages", "pending");
+        browser.click("#resend-all");
+        browser.click("#confirm");
+        browser.seeText("#resend-progress", "Messages resent: 1,000.");
+        browser.picture("manual-dead-letters");
+        browser.click("#close");
+        browser.seeText("#messages", "resent");
+        assertEquals(2_000, client.admin().topicCount(REFUNDS).messages());
+
+        browser.click("#resend-all");
+        browser.seeTold("already been resent");
+        assertEquals(200, api.call("POST", route + "/resend", "{}"));
+        assertEquals(2_000, client.admin().topicCount(REFUNDS).messages());
+        assertEquals(200, api.call("POST", "/messages/refunds/search", "{}"));
+        assertEquals(400, api.call("POST", "/messages/refunds/search", "{\"cursor\":\"x\"}"));
+    }
+
+    @Test
+    @Order(4)
+    void findsTheMostLaggingConsumerAndFollowsItsLinks() {
+        browser.go("/");
+        browser.until(
+                "the most lagging group first",
+                () -> browser.firstRow("#lagging").contains(LAGGING));
+        browser.click("#lagging a[href$=" + LAGGING + "]");
+        browser.seeText("#lag", "10,000");
+        assertTrue(browser.text("#lag-time").matches("[1-9].* s"));
+        browser.click("#progress a[href$=" + HISTORY + "]");
+        browser.seeText("#subscribers", LAGGING);
+        browser.click("#queues a[href$=g2]");
+        browser.seeText("#strategy", "sync");
+        browser.click("#replicas a[href$=n1]");
+        browser.seeText("#zone", "west");
+    }
+
+    @Test
+    @Order(5)
+    void readsAFailoverFromTheOverview() {
+        cluster.nodes().awaitInSync(ConsoleCluster.LIMIT);
+        if (!cluster.master().equals("n3")) {
+            cluster.nodes().handOver("g1", "n3", ConsoleCluster.LIMIT);
+        }
+        browser.go("/");
+        browser.seeText("#chip-g1-n3", "master");
+        LocalDateTime killedAt = LocalDateTime.now(Browser.ZONE).withNano(0);
+        cluster.nodes().kill("n3");
+        browser.until(
+                "the failover", () -> browser.firstRow("#events").contains("Failover: n3 → "));
+        LocalDateTime shown =
+                LocalDateTime.parse(browser.firstRow("#events").substring(0, 19).replace(' ', 'T'));
+        assertFalse(
+                shown.isBefore(killedAt) || shown.isAfter(LocalDateTime.now(Browser.ZONE)),
+                shown::toString);
+        browser.seeText("#health", "Degraded");
+        browser.seeText("#alarms", "Node n3 is unreachable");
+        browser.see("#alarm-indicator.status-error");
+        browser.picture("manual-failover");
+
+        cluster.nodes().start(List.of("n3"), ConsoleCluster.LIMIT);
+        browser.seeText("#node-count", "3/3");
+        browser.seeTextGone("#cluster", "out of sync");
+    }
+
+    @Test
+    @Order(6)
+    void everyPageFitsTheScreenAndIsTranslated() {
+        browser.go("/");
+        List<String> faults = new ArrayList<>(tour("en"));
+        browser.go("/");
+        browser.see("#chart-MESSAGES_IN canvas");
+        browser.tallPicture("manual-overview");
+        browser.click("#colours");
+        browser.choose("#language", "中文");
+        browser.seeText("h2", "概览");
+        faults.addAll(tour("zh"));
+        assertEquals(List.of(), faults);
+    }
+
+    private List<String> tour(String language) {
+        browser.see("vaadin-side-nav-item");
+        String menu =
+                String.valueOf(
+                        browser.script(
+                                "return"
+                                    + " [...document.querySelectorAll('vaadin-side-nav-item')].map(item"
+                                    + " => item.path).join()"));
+        List<String> paths = new ArrayList<>(List.of(menu.split(",")));
+        paths.addAll(
+                List.of(
+                        "topics/details?name=orders",
+                        "groups/details?name=analytics",
+                        "broker-groups/details?name=g1",
+                        "nodes/details?name=n2"));
+        List<String> faults = new ArrayList<>();
+        for (String path : paths) {
+            browser.navigate("/" + path);
+            browser.picture(language + "-" + path.replaceAll("\\W+", "-"));
+            Pattern.compile("![a-z]\\w+\\.\\S+")
+                    .matcher(browser.text("vaadin-app-layout"))
+                    .results()
+                    .forEach(key -> faults.add(path + " lacks the text " + key.group()));
+            if (Boolean.TRUE.equals(
+                    browser.script(
+                            "return [...document.querySelectorAll('vaadin-grid')].some(grid =>"
+                                    + " grid.$.table.scrollWidth > grid.clientWidth + 1)"))) {
+                faults.add(path + " has columns off-screen in " + language);
+            }
+        }
+        return faults;
+    }
+}
