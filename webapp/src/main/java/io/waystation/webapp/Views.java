@@ -31,6 +31,7 @@ import io.waystation.webapp.ui.setup.SetupView;
 import io.waystation.webapp.ui.setup.SetupWizardView;
 import io.waystation.webapp.ui.setup.WelcomeView;
 import io.waystation.webapp.ui.site.SitesView;
+import io.waystation.webapp.ui.topology.TopologyView;
 
 /** All of them. */
 final class Views {
@@ -46,6 +47,7 @@ final class Views {
         BrokerGroupView.class,
         NodesView.class,
         NodeView.class,
+        TopologyView.class,
         ZonesView.class,
         UpgradeView.class,
         SitesView.class,

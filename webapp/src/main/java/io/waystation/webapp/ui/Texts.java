@@ -35,6 +35,7 @@ public final class Texts implements I18NProvider {
                     "plugins",
                     "quarantine",
                     "resilience",
+                    "topology",
                     "security",
                     "settings",
                     "setup",

@@ -204,7 +204,7 @@ final class NodeGroups implements AutoCloseable {
     private void join(Placement told) {
         GroupName group = told.group();
         if (!settings.layout().groups().contains(group)) {
-            LOG.warn(
+            LOG.info(
                     "Group {} is assigned to this node, but is not in broker.groups or in its copy"
                             + " of the topology yet",
                     group);

@@ -14,6 +14,7 @@ import io.waystation.spi.topology.Topology;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,22 @@ final class GroupMembers {
                     .filter(member -> !reachable.contains(member))
                     .forEach(member -> place(group, group.members(), member));
         }
+    }
+
+    /**
+     * Returns whether a group is unaffected by leaving nodes, or all its other replicas are
+     * running.
+     */
+    boolean canSpare(GroupRecord group, Set<NodeId> leaving) {
+        return Collections.disjoint(group.wanted(), leaving)
+                || group.wanted().stream()
+                        .allMatch(node -> leaving.contains(node) || isRunning(group, node));
+    }
+
+    private boolean isRunning(GroupRecord group, NodeId node) {
+        return group.isSelfElected()
+                ? selfElected.isHeard(group.group(), node, ports.nowNs())
+                : heard.ends(group, ports.nowNs()).containsKey(node);
     }
 
     /** Such a group is in no settings file, so even its first members must be notified. */

@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * What a voter does while the consensus has chosen it to lead: it elects masters, registers
@@ -124,7 +125,10 @@ final class LeadingVoter {
 
     private void decommission() {
         Topology topology = state.topology();
-        if (!topology.leavingNodes().isEmpty()) {
+        Set<NodeId> leaving = topology.leavingNodes();
+        if (!leaving.isEmpty()
+                && state.groups().values().stream()
+                        .allMatch(group -> members.canSpare(group, leaving))) {
             // In whole seconds, so that a proposal in flight is not repeated at every tick.
             long timeMs = ports.wallMs() / 1_000 * 1_000;
             consider(

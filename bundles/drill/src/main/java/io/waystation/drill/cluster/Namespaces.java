@@ -22,7 +22,7 @@ import java.util.Set;
  * unshare} and {@code nsenter}, and to be root in a namespace that holds nothing else, for it is
  * changed: {@code unshare --map-root-user --net}. Thread-safe.
  */
-final class Namespaces implements Cables {
+public final class Namespaces implements Cables {
 
     private static final Path FORWARDING = Path.of("/proc/sys/net/ipv4/ip_forward");
     private static final String READY = "ready";
@@ -52,7 +52,7 @@ final class Namespaces implements Cables {
     /**
      * @throws ClusterException when this process is not alone in its namespace, or may not make any
      */
-    Namespaces(Collection<String> nodes) {
+    public Namespaces(Collection<String> nodes) {
         requireOwn();
         try {
             ip("link set lo up");
@@ -118,12 +118,12 @@ final class Namespaces implements Cables {
     }
 
     /** The address of a node's machine. */
-    String host(String node) {
+    public String host(String node) {
         return machine(node).address();
     }
 
     /** What a command begins with so that it runs on a node's machine. */
-    List<String> entrance(String node) {
+    public List<String> entrance(String node) {
         return machine(node).entrance();
     }
 

@@ -6,7 +6,8 @@ import java.util.List;
  * A node of the cluster, as far as this node knows of it.
  *
  * @param zone in which it stands; empty: unknown
- * @param roles of this node; of others only {@code broker}, where they have a replica
+ * @param roles as registered; at feature level 1, of other nodes only {@code broker}, where they
+ *     have a replica
  * @param address on which it speaks to other nodes, {@code host:port}; empty where a node is alone
  * @param version of the appliance on it; empty: unknown
  * @param startedMs when it was started, in ms since 1970; 0: unknown
@@ -34,9 +35,9 @@ public record Node(
     public enum State {
         /** It answers. */
         UP,
-        /** None of its replicas answers. */
+        /** None of its replicas responds; or it has none and is not connected. */
         SILENT,
-        /** It has nothing that could be asked. */
+        /** Reported only by earlier releases. */
         UNKNOWN
     }
 

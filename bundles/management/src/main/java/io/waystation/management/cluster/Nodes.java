@@ -15,6 +15,7 @@ import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Replica;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.topology.NodeInfo;
 
 import org.jspecify.annotations.Nullable;
 
@@ -275,13 +276,19 @@ public final class Nodes {
         boolean isSelf = id.equals(self.id());
         ControllerView view = reading.view();
         boolean leads = view != null && view.leader().value().equals(id);
+        NodeInfo registered =
+                view == null ? null : view.state().topology().nodes().get(new NodeId(id));
+        List<String> roles =
+                registered != null
+                        ? registered.roles()
+                        : replicas.isEmpty() ? List.of() : List.of(BROKER);
         return new Node(
                 id,
-                isSelf ? self.zone() : zone(replicas),
-                isSelf ? self.roles() : replicas.isEmpty() ? List.of() : List.of(BROKER),
+                isSelf ? self.zone() : registered != null ? registered.zone() : zone(replicas),
+                isSelf ? self.roles() : roles,
                 address,
-                isSelf || leads ? State.UP : state(replicas),
-                isSelf ? self.version() : "",
+                isSelf || leads ? State.UP : state(id, replicas),
+                isSelf ? self.version() : registered != null ? registered.version() : "",
                 restarts.startedMs(id),
                 view != null && view.state().voters().nodes().contains(new NodeId(id)),
                 leads,
@@ -316,9 +323,9 @@ public final class Nodes {
                 .orElse("");
     }
 
-    private static State state(List<Replica> replicas) {
+    private State state(String id, List<Replica> replicas) {
         if (replicas.isEmpty()) {
-            return State.UNKNOWN;
+            return restarts.isConnected(id) ? State.UP : State.SILENT;
         }
         return replicas.stream().allMatch(replica -> replica.state() == Replica.State.SILENT)
                 ? State.SILENT

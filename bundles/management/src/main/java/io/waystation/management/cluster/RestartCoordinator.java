@@ -83,6 +83,12 @@ public final class RestartCoordinator implements ChannelListener {
         }
     }
 
+    /** Returns whether this node has a connection to another. */
+    boolean isConnected(String node) {
+        NodeChannel open = channel;
+        return open != null && open.isConnected(new NodeId(node));
+    }
+
     private void restart() {
         try {
             for (ServiceReference<Runnable> offered :

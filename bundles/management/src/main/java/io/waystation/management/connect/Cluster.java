@@ -44,6 +44,11 @@ public final class Cluster implements AutoCloseable {
     private final Catalogue<SubscriptionGroupConfig, ConsumerGroup> groups =
             new Catalogue<>(known -> admin().groups(known), ConsumerGroup::of);
     private @Nullable Waystation client;
+    private String connectedTo = "";
+
+    /** The previous client, left open for the calls that were using it. */
+    private @Nullable Waystation retired;
+
     private boolean closed;
 
     /**
@@ -108,8 +113,8 @@ public final class Cluster implements AutoCloseable {
             throw new ManagementException(Reason.FAILED, "The node is being stopped");
         }
         Waystation made = client;
-        if (made == null) {
-            String list = nameServers.get();
+        String list = nameServers.get();
+        if (made == null || !(list.isEmpty() || list.equals(connectedTo))) {
             if (list.isEmpty()) {
                 throw new ManagementException(
                         Reason.FAILED, "The name server of this node does not answer yet");
@@ -122,9 +127,19 @@ public final class Cluster implements AutoCloseable {
                                     .connectTimeoutMs(CALL_MS_MAX)
                                     .ioThreads(1)
                                     .callbackThreads(1));
+            closeRetired();
+            retired = client;
+            connectedTo = list;
             client = made;
         }
         return made;
+    }
+
+    private synchronized void closeRetired() {
+        if (retired != null) {
+            retired.close();
+            retired = null;
+        }
     }
 
     @Override
@@ -134,6 +149,7 @@ public final class Cluster implements AutoCloseable {
             closed = true;
             made = client;
             client = null;
+            closeRetired();
         }
         if (made != null) {
             made.close();

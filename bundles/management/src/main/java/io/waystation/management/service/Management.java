@@ -30,14 +30,16 @@ import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.management.plugin.PluginPanels;
 import io.waystation.management.rpc.NodeCalls;
-import io.waystation.management.setup.FormerStandaloneGroup;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalBroker;
 import io.waystation.management.state.PeriodicRefresh;
 import io.waystation.management.state.SecretFile;
+import io.waystation.management.topology.NodeAgent;
 import io.waystation.management.transfer.SettingsBackup;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.console.ConsolePanel;
+import io.waystation.spi.topology.ClusterTopology;
+import io.waystation.spi.topology.Topology;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.framework.BundleContext;
@@ -126,6 +128,7 @@ public final class Management {
             @Reference NodeCalls nodeCalls,
             @Reference PluginExtensions extensions,
             @Reference NodeAccess access,
+            @Reference ClusterTopology topology,
             @Reference NodeNetworks networks) {
         this.settings = settings;
         Path data = Path.of(settings.data_folder());
@@ -146,7 +149,8 @@ public final class Management {
         gate = new ActionGuard(shared.audit(), accounts, sessions, clock);
         access.clientAudit().attach(shared.audit());
         access.follow(shared.keyValues()::now);
-        cluster = new Cluster(() -> nameServers(settings, context), access::own);
+        cluster =
+                new Cluster(() -> nameServers(settings, topology.current(), context), access::own);
         settingsBackup =
                 new SettingsBackup(
                         shared.keyValues(),
@@ -162,8 +166,8 @@ public final class Management {
                         data,
                         clock);
         RestoreOrder.lookBack(data, backups::restored);
-        FormerStandaloneGroup.putAside(data, settings.cluster_nodes().length == 0);
         history = HistoryStore.open(data.resolve("management"));
+        new NodeAgent(context).serve(nodeCalls);
         AlarmBoard alarms = new AlarmBoard();
         setupCode = new SecretFile(data, SecretFile.SETUP_CODE);
         localKey = new SecretFile(data, SecretFile.LOCAL_KEY);
@@ -305,9 +309,9 @@ public final class Management {
         }
     }
 
-    private static String nameServers(Settings settings, BundleContext context) {
+    private static String nameServers(Settings settings, Topology topology, BundleContext context) {
         if (settings.nameserver_list().length > 0) {
-            return String.join(";", settings.nameserver_list());
+            return String.join(";", topology.nameServers(List.of(settings.nameserver_list())));
         }
         return services(context, "nameserver").stream()
                 .map(reference -> String.valueOf(reference.getProperty("waystation.endpoint")))

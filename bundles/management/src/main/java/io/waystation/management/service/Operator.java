@@ -62,6 +62,9 @@ import io.waystation.management.state.Controller;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.LocalBroker;
 import io.waystation.management.state.LocalSettings;
+import io.waystation.management.topology.GroupLifecycle;
+import io.waystation.management.topology.NodeLifecycle;
+import io.waystation.management.topology.TopologyAccess;
 import io.waystation.management.upgrade.RollingUpgrades;
 import io.waystation.management.upgrade.Upgrades;
 import io.waystation.spi.cluster.ClusterUpgrade;
@@ -86,6 +89,7 @@ public final class Operator {
     private final Nodes nodes;
     private final NodeSetup setup;
     private final Voters voters;
+    private final TopologyAccess topology;
     private final Upgrades upgrades;
     private final RollingUpgrades rollingUpgrades;
     private final Resilience resilience;
@@ -141,6 +145,7 @@ public final class Operator {
                         new LocalSettings(parts.container()),
                         parts.self(),
                         parts.data());
+        topology = new TopologyAccess(context, controller, parts.nodeCalls(), reader);
         voters = new Voters(context, controller, configuration, known);
         upgrades = new Upgrades(context, parts.upgrade());
         LayoutReader layouts =
@@ -250,6 +255,14 @@ public final class Operator {
 
     public Nodes nodes() {
         return nodes;
+    }
+
+    public GroupLifecycle groupLifecycle() {
+        return new GroupLifecycle(topology, cluster, topics);
+    }
+
+    public NodeLifecycle nodeLifecycle() {
+        return new NodeLifecycle(topology, nodes);
     }
 
     public Zones zones() {

@@ -5,11 +5,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.topology.Topology;
 
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What a node has to know to join a cluster, as a text that people carry over. Whoever has it can
@@ -29,6 +32,17 @@ record Invitation(
         List<String> names) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Returns this with the current name servers, and with retired node names marked as taken. */
+    Invitation updatedFrom(Topology topology) {
+        return new Invitation(
+                settings,
+                nodes,
+                topology.nameServers(nameServers),
+                topology.routeExchanges(exchanges),
+                Stream.concat(names.stream(), topology.removedNodes().stream().map(NodeId::value))
+                        .toList());
+    }
 
     String text() {
         try {

@@ -145,7 +145,10 @@ record NodePlan(Map<String, String> now) {
             throw invalid(port + " is 0: in a cluster it has to stay the same");
         }
         String host = wanted.address();
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + of(port);
+        String advertised = now.getOrDefault(port.replace(".port", ".advertisedPort"), "0");
+        return (host.contains(":") ? "[" + host + "]" : host)
+                + ":"
+                + (advertised.equals("0") ? of(port) : advertised);
     }
 
     /**

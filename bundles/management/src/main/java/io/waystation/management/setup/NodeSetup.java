@@ -140,7 +140,9 @@ public final class NodeSetup {
                             view.state().voters().nodes().stream()
                                     .map(node -> node + "@" + addresses.get(node.value()))
                                     .toList();
-                    return plan().invitation(voters, List.copyOf(addresses.keySet())).text();
+                    return plan().invitation(voters, List.copyOf(addresses.keySet()))
+                            .updatedFrom(view.state().topology())
+                            .text();
                 });
     }
 }

@@ -8,6 +8,8 @@ import io.waystation.controller.KeyValueStore;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.LocalVoter;
 import io.waystation.controller.MastershipAdmin;
+import io.waystation.controller.TopologyAdmin;
+import io.waystation.controller.TopologyChange;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.GroupName;
@@ -15,6 +17,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.topology.Topology;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -132,6 +135,17 @@ public final class Controller {
     public boolean isVoting() {
         return ask(LocalVoter.class, voter -> CompletableFuture.completedStage(voter.isRunning()))
                 .orElse(false);
+    }
+
+    /**
+     * Changes the topology.
+     *
+     * @throws ManagementException INVALID if the change is refused, FAILED if it was not confirmed
+     */
+    public void changeTopology(String author, TopologyChange change) {
+        Topology unused =
+                ask(TopologyAdmin.class, admin -> admin.change(author, change))
+                        .orElseThrow(Controller::alone);
     }
 
     public static ManagementException alone() {

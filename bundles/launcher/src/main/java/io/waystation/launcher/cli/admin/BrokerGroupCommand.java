@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.topology.GroupLifecycleCommands;
 
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -21,6 +22,11 @@ import java.util.TreeSet;
         subcommands = {
             BrokerGroupCommand.List.class,
             BrokerGroupCommand.Show.class,
+            GroupLifecycleCommands.Create.class,
+            GroupLifecycleCommands.SpreadTopics.class,
+            GroupLifecycleCommands.MovePort.class,
+            GroupLifecycleCommands.Delete.class,
+            GroupLifecycleCommands.Resume.class,
             BrokerGroupCommand.History.class,
             BrokerGroupCommand.HandOver.class,
             BrokerGroupCommand.ElectUnclean.class,

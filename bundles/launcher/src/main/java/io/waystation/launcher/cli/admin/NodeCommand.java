@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.topology.NodeLifecycleCommands;
 import io.waystation.launcher.home.StartException;
 
 import picocli.CommandLine.Command;
@@ -19,6 +20,9 @@ import java.util.Map;
         subcommands = {
             NodeCommand.List.class,
             NodeCommand.Invite.class,
+            NodeLifecycleCommands.Change.class,
+            NodeLifecycleCommands.Decommission.class,
+            NodeLifecycleCommands.CancelDecommission.class,
             NodeCommand.HandOver.class,
             NodeCommand.Balance.class,
             NodeCommand.Drain.class,

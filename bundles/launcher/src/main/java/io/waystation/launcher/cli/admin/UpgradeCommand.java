@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.topology.TopologyCommand;
 import io.waystation.launcher.home.StartException;
 
 import picocli.CommandLine.Command;
@@ -20,6 +21,7 @@ import java.util.Map;
         description = "Checks, repairs and upgrades the cluster.",
         subcommands = {
             UpgradeCommand.Status.class,
+            TopologyCommand.class,
             CheckCommand.class,
             RepairCommand.class,
             RollingUpgradeCommand.class,

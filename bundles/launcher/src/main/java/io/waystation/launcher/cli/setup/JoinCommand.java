@@ -56,6 +56,11 @@ public final class JoinCommand implements Callable<Integer> {
             description = "How long to wait for each start of the node (${DEFAULT-VALUE}).")
     private int timeoutSeconds;
 
+    @Option(
+            names = "--dry-run",
+            description = "Shows the settings that would change, without joining.")
+    private boolean isDryRun;
+
     @Override
     public Integer call() throws IOException {
         String text =
@@ -73,7 +78,12 @@ public final class JoinCommand implements Callable<Integer> {
         }
         SetupAnswers answers =
                 SetupAnswers.of(new SettingsFile.Content(entries, List.of()), Map.of());
-        new UnattendedSetup(GlobalOptions.of(spec).home(), timeoutSeconds).run(answers);
+        UnattendedSetup setup = new UnattendedSetup(GlobalOptions.of(spec).home(), timeoutSeconds);
+        if (isDryRun) {
+            setup.printPreview(answers);
+        } else {
+            setup.run(answers);
+        }
         return ExitCode.OK;
     }
 }

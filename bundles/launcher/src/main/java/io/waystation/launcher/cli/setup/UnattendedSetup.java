@@ -50,6 +50,25 @@ final class UnattendedSetup {
         timeout = Duration.ofSeconds(timeoutSeconds);
     }
 
+    /** Prints the settings that {@link #run} would change. */
+    void printPreview(SetupAnswers answers) throws IOException {
+        Logging.mute();
+        try (ApiClient client = LocalApi.connect(home, timeout)) {
+            JsonNode changes = preview(client, answers.nodeRequest());
+            if (changes != null) {
+                print(changes);
+            }
+        }
+    }
+
+    private static void print(JsonNode changes) {
+        changes.properties()
+                .forEach(
+                        change ->
+                                System.out.println(
+                                        change.getKey() + " = " + change.getValue().asText()));
+    }
+
     void run(SetupAnswers answers) throws IOException {
         Logging.mute();
         String node = awaitReady(null).node();
@@ -62,12 +81,7 @@ final class UnattendedSetup {
                 System.out.println("The settings of node " + node + " are unchanged.");
                 return;
             }
-            client.post(PATH, request)
-                    .properties()
-                    .forEach(
-                            change ->
-                                    System.out.println(
-                                            change.getKey() + " = " + change.getValue().asText()));
+            print(client.post(PATH, request));
             JsonNode unused =
                     client.post("/nodes/" + ApiClient.encoded(node) + "/restart", Map.of());
         }

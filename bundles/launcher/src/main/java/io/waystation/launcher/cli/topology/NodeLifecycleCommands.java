@@ -1,0 +1,109 @@
+package io.waystation.launcher.cli.topology;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.drill.api.ApiClient;
+import io.waystation.drill.api.ApiException;
+import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.home.StartException;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** The subcommands of {@code node} that change the topology. */
+public final class NodeLifecycleCommands {
+    private NodeLifecycleCommands() {}
+
+    private static String path(String node, String action) {
+        return "/nodes/" + ApiClient.encoded(node) + "/" + action;
+    }
+
+    @Command(
+            name = "decommission",
+            description = {
+                "Removes a node after moving its replicas and its vote.",
+                "Waits up to --timeout; the controller continues after that."
+            })
+    public static final class Decommission extends PlannedCommand {
+        @Parameters(paramLabel = "NODE", description = "Name of the node.")
+        private String name = "";
+
+        @Option(
+                names = "--replacement",
+                paramLabel = "NODE",
+                description = "The node that takes over. Default: chosen for each group.")
+        private String replacement = "";
+
+        @Override
+        public void run(ApiClient client) {
+            execute(client, path(name, "decommission"), Map.of("replacement", replacement));
+            long startNs = System.nanoTime();
+            while (!isDryRun && !isRemoved(client)) {
+                if (System.nanoTime() - startNs > limit().toNanos()) {
+                    throw new StartException(
+                            "Node "
+                                    + name
+                                    + " is still being decommissioned. Keep it running until"
+                                    + " 'waystation cluster topology' no longer lists it");
+                }
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            }
+        }
+
+        private boolean isRemoved(ApiClient client) {
+            try {
+                return client.get("/topology")
+                        .path("removedNodes")
+                        .valueStream()
+                        .anyMatch(node -> node.asText().equals(name));
+            } catch (ApiException controllerElection) {
+                return false;
+            }
+        }
+    }
+
+    @Command(
+            name = "cancel-decommission",
+            description = {"Keeps a node that is being decommissioned."})
+    public static final class CancelDecommission extends ConsoleCommand {
+        @Parameters(paramLabel = "NODE", description = "Name of the node.")
+        private String name = "";
+
+        @Override
+        public void run(ApiClient client) {
+            JsonNode unused = client.post(path(name, "cancel-decommission"), Map.of());
+            TopologyCommand.printNodes(this, client.get("/topology"));
+        }
+    }
+
+    @Command(
+            name = "change",
+            description = {"Changes a node's zone or roles, and restarts it."})
+    public static final class Change extends PlannedCommand {
+        @Parameters(paramLabel = "NODE", description = "Name of the node.")
+        private String name = "";
+
+        @Option(names = "--zone", paramLabel = "ZONE", description = "The new zone.")
+        private String zone = "";
+
+        @Option(
+                names = "--roles",
+                paramLabel = "ROLE",
+                split = "[+,]",
+                splitSynopsisLabel = ",",
+                description = "The new roles: nameserver, broker, console.")
+        private List<String> roles = new ArrayList<>();
+
+        @Override
+        public void run(ApiClient client) {
+            execute(client, path(name, "change"), Map.of("zone", zone, "roles", roles));
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.waystation.management.topology;
+
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.GroupRecord;
+import io.waystation.controller.TopologyChange;
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.topology.TopologyPlan.Kind;
+import io.waystation.management.topology.TopologyPlan.Step;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.topology.NodeInfo;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Finds replacements for the replicas and the vote of a node. Used once; not thread-safe. */
+final class DecommissionPlanner {
+    private final ControllerState state;
+    private final NodeSelector selector;
+    private final NodeId node;
+    private final Predicate<NodeInfo> isCandidate;
+    private final Map<GroupName, NodeId> replacements = new TreeMap<>();
+    private final List<Step> steps = new ArrayList<>();
+    private final List<String> obstacles = new ArrayList<>();
+
+    /**
+     * @param replacement the only node that may take over; empty for any
+     */
+    DecommissionPlanner(NodeSelector selector, NodeId node, String replacement) {
+        this.state = selector.state();
+        this.selector = selector;
+        this.node = node;
+        isCandidate =
+                other ->
+                        !other.id().equals(node)
+                                && (replacement.isEmpty()
+                                        || other.id().value().equals(replacement));
+        if (!replacement.isEmpty() && selector.next(List.of(), isCandidate).isEmpty()) {
+            obstacles.add(
+                    "The replacement "
+                            + replacement
+                            + " must be another node that is reachable and not drained");
+        }
+    }
+
+    PlannedChange plan(List<BrokerGroup> groups) {
+        if (state.topology().leavingNodes().contains(node)) {
+            obstacles.add("Node " + node + " is already being decommissioned");
+        }
+        for (BrokerGroup group : groups) {
+            GroupRecord record = state.group(new GroupName(group.name()));
+            if (record != null && record.wanted().contains(node)) {
+                planReplica(group, record);
+            }
+        }
+        NodeId voter = state.voters().nodes().contains(node) ? planVote() : null;
+        steps.add(Kind.REMOVE_NODE.with(node));
+        steps.add(
+                Kind.NAME_SERVERS.with(
+                        state.topology().nodes().values().stream()
+                                .filter(other -> !other.id().equals(node))
+                                .map(other -> other.endpoints().nameServer())
+                                .filter(address -> !address.isEmpty())
+                                .collect(Collectors.joining(";"))));
+        return PlannedChange.of(
+                state,
+                new TopologyChange.Decommission(node, replacements, voter),
+                steps,
+                obstacles);
+    }
+
+    private void planReplica(BrokerGroup group, GroupRecord record) {
+        List<NodeId> staying = new ArrayList<>(staying(record.wanted()));
+        NodeId next = selector.next(staying, isCandidate.and(NodeInfo::isBroker)).orElse(null);
+        if (next == null) {
+            steps.add(Kind.DROP_REPLICA.with(group.name(), node, staying.size()));
+        } else {
+            steps.add(Kind.MOVE_REPLICA.with(group.name(), next, node));
+            replacements.put(record.group(), next);
+            staying.add(next);
+        }
+        if (group.master().isEmpty()) {
+            obstacles.add("Broker group " + group.name() + " has no master");
+        }
+        if (group.knowledge() == BrokerGroup.Knowledge.SELF_ELECTED
+                && group.members().size() == 1) {
+            obstacles.add(
+                    "Broker group "
+                            + group.name()
+                            + " elects its own master and has one replica, so it cannot move");
+        }
+        if (group.strategy().equals("sync") && staying.size() < group.minInSync()) {
+            obstacles.add(
+                    "Broker group %s would have fewer replicas than minInSync=%d. Join another node first"
+                            .formatted(group.name(), group.minInSync()));
+        }
+        ZoneRequirement.violation(
+                        record,
+                        state.topology().nodes().values().stream()
+                                .filter(other -> staying.contains(other.id()))
+                                .map(NodeInfo::zone))
+                .ifPresent(obstacles::add);
+    }
+
+    private @Nullable NodeId planVote() {
+        List<NodeId> desired = state.configuration().voters();
+        List<NodeId> staying = staying(desired.isEmpty() ? state.voters().nodes() : desired);
+        NodeId next = selector.next(staying, isCandidate).orElse(null);
+        steps.add(
+                next == null
+                        ? Kind.DROP_VOTE.with(node, staying.size())
+                        : Kind.MOVE_VOTE.with(next, node));
+        return next;
+    }
+
+    private List<NodeId> staying(Collection<NodeId> nodes) {
+        return nodes.stream()
+                .filter(
+                        other ->
+                                !other.equals(node)
+                                        && !state.topology().leavingNodes().contains(other))
+                .toList();
+    }
+}

@@ -1,0 +1,135 @@
+package io.waystation.management.topology;
+
+import io.waystation.client.Admin;
+import io.waystation.client.WaystationException;
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.TopologyChange;
+import io.waystation.controller.TopologyRules;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.connect.Topic;
+import io.waystation.management.messaging.Topics;
+import io.waystation.management.topology.TopologyPlan.Kind;
+import io.waystation.management.topology.TopologyPlan.Step;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.topology.Topology;
+import io.waystation.wire.message.Names;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Deletes a broker group without losing an acknowledged message: the group first refuses new
+ * messages, and only then is its backlog counted.
+ *
+ * @param force whether unconsumed messages may be discarded; JMS data never is
+ */
+record GroupDeletion(
+        TopologyAccess access, Admin admin, Topics topics, String name, boolean force) {
+    TopologyPlan plan() {
+        ControllerState state = access.state();
+        GroupName group = TopologyAccess.group(state, name).name();
+        List<Step> steps = new ArrayList<>(List.of(Kind.DRAIN_GROUP.with(name)));
+        List<String> obstacles = new ArrayList<>();
+        TopologyRules.refusal(state, new TopologyChange.SetDraining(group, true))
+                .ifPresent(obstacles::add);
+        try {
+            if (admin.topicsOf(name).drainStatus().hasJmsData()) {
+                obstacles.add(
+                        "Broker group "
+                                + name
+                                + " stores JMS data. Delete its JMS destinations and resolve its XA"
+                                + " transactions first");
+            }
+            if (obstacles.isEmpty()) {
+                inspectTopics(state.topology(), steps, obstacles);
+            }
+        } catch (WaystationException | ManagementException e) {
+            if (force && !group.equals(state.topology().jmsHome())) {
+                steps.add(Kind.UNCHECKED.with(name, String.valueOf(e.getMessage())));
+            } else {
+                obstacles.add(
+                        "Cannot check what broker group " + name + " stores: " + e.getMessage());
+            }
+        }
+        steps.add(Kind.DELETE_GROUP.with(name));
+        return new TopologyPlan(steps, obstacles);
+    }
+
+    private void inspectTopics(Topology topology, List<Step> steps, List<String> obstacles) {
+        Set<String> others =
+                topology.groups().values().stream()
+                        .filter(group -> !group.isDraining())
+                        .map(group -> group.name().value())
+                        .filter(group -> !group.equals(name))
+                        .collect(Collectors.toSet());
+        Set<String> exclusive =
+                topics.list(false).stream()
+                        .map(Topic::name)
+                        .collect(Collectors.toCollection(HashSet::new));
+        others.forEach(group -> exclusive.removeAll(admin.topicsOf(group).all().keySet()));
+        for (String topic : new TreeSet<>(admin.topicsOf(name).all().keySet())) {
+            if (exclusive.contains(topic) && force) {
+                steps.add(Kind.DELETE_TOPIC.with(topic));
+            } else if (exclusive.contains(topic)) {
+                obstacles.add(
+                        "Topic "
+                                + topic
+                                + " exists only in "
+                                + name
+                                + ". Spread it to another group or delete it first");
+            }
+            if (!topic.equals(Names.TRACE_TOPIC) && !topic.endsWith("_" + Names.REPLY_SUFFIX)) {
+                Kind kind = force ? Kind.DISCARD : Kind.AWAIT_CONSUMERS;
+                topics.previewSpread(topic, others).stream()
+                        .filter(move -> move.group().equals(name) && !move.isPossible())
+                        .forEach(move -> steps.add(kind.with(topic, move.obstacle())));
+            }
+        }
+    }
+
+    TopologyPlan run() {
+        TopologyPlan planned = plan().checked();
+        GroupName group = new GroupName(name);
+        access.submit(new TopologyChange.SetDraining(group, true));
+        if (texts(planned, Kind.UNCHECKED).isEmpty()) {
+            TopologyAccess.await(
+                    () -> admin.topicsOf(name).drainStatus().isDraining(),
+                    "Broker group "
+                            + name
+                            + " is marked as draining, but has not confirmed it; try again");
+            // Twice: during a count, a consumer can send a message back to a topic already counted.
+            for (int pass = 0; pass < 2; pass++) {
+                planned = recount(group);
+            }
+        }
+        access.submit(new TopologyChange.DeleteGroup(group));
+        return planned;
+    }
+
+    private TopologyPlan recount(GroupName group) {
+        TopologyPlan plan = plan();
+        if (!plan.obstacles().isEmpty()) {
+            access.submit(new TopologyChange.SetDraining(group, false));
+        }
+        List<String> backlog = texts(plan.checked(), Kind.AWAIT_CONSUMERS);
+        if (!backlog.isEmpty()) {
+            throw new ManagementException(
+                    Reason.CONFLICT,
+                    "Broker group "
+                            + name
+                            + " is draining and accepts no new messages. "
+                            + String.join(" ", backlog)
+                            + " Then delete it again, or resume it to keep it");
+        }
+        return plan;
+    }
+
+    private static List<String> texts(TopologyPlan plan, Kind kind) {
+        return plan.steps().stream().filter(step -> step.kind() == kind).map(Step::text).toList();
+    }
+}

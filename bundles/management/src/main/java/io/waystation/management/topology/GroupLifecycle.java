@@ -1,0 +1,189 @@
+package io.waystation.management.topology;
+
+import io.waystation.controller.TopologyChange;
+import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+import io.waystation.management.Role;
+import io.waystation.management.connect.Cluster;
+import io.waystation.management.connect.Replica;
+import io.waystation.management.jms.JmsManagement;
+import io.waystation.management.messaging.Topics;
+import io.waystation.spi.topology.GroupDefinition;
+
+import java.util.List;
+
+/**
+ * Creates, moves and deletes broker groups for one operator. Thread-safe. A change throws INVALID
+ * with the obstacles that its preview lists.
+ */
+public final class GroupLifecycle {
+    public static final Action CREATE_BROKER_GROUP =
+            Action.of("CREATE_BROKER_GROUP", Role.OPERATOR).previewedBy(Role.VIEWER);
+    public static final Action SPREAD_TOPICS =
+            Action.of("SPREAD_TOPICS", Role.OPERATOR).previewedBy(Role.VIEWER);
+    public static final Action MOVE_GROUP_PORT =
+            Action.of("MOVE_GROUP_PORT", Role.OPERATOR).previewedBy(Role.VIEWER);
+    public static final Action DELETE_BROKER_GROUP =
+            Action.of("DELETE_BROKER_GROUP", Role.ADMINISTRATOR)
+                    .previewedBy(Role.VIEWER)
+                    .allowedForLocalUser();
+    public static final Action RESUME_BROKER_GROUP =
+            Action.of("RESUME_BROKER_GROUP", Role.OPERATOR);
+
+    private final TopologyAccess access;
+    private final ActionContext context;
+    private final Cluster cluster;
+    private final Topics topics;
+
+    public GroupLifecycle(TopologyAccess access, Cluster cluster, Topics topics) {
+        this.access = access;
+        this.context = access.context();
+        this.cluster = cluster;
+        this.topics = topics;
+    }
+
+    @Endpoint(
+            route = "GET /broker-groups/{name}/create",
+            action = "CREATE_BROKER_GROUP",
+            summary = "Previews a new broker group.")
+    public TopologyPlan previewCreate(
+            String name,
+            @Default("") List<String> members,
+            @Default("sync") String strategy,
+            @Default("0") int port) {
+        return context.preview(
+                CREATE_BROKER_GROUP,
+                () -> placement().create(name, members, strategy, port).plan());
+    }
+
+    @Endpoint(
+            route = "POST /broker-groups/{name}/create",
+            action = "CREATE_BROKER_GROUP",
+            summary =
+                    "Creates a broker group and waits for its master. Omitted members and port are"
+                            + " chosen automatically.")
+    public TopologyPlan create(
+            String name,
+            @Default("") List<String> members,
+            @Default("sync") String strategy,
+            @Default("0") int port) {
+        return context.apply(
+                CREATE_BROKER_GROUP,
+                new Change(
+                        name,
+                        "",
+                        "members=%s strategy=%s port=%d".formatted(members, strategy, port)),
+                () -> {
+                    TopologyPlan plan =
+                            placement().create(name, members, strategy, port).submit(access);
+                    TopologyAccess.await(
+                            () -> isWritable(name),
+                            "Broker group "
+                                    + name
+                                    + " was created, but is not ready yet; check the logs of its"
+                                    + " nodes");
+                    return plan;
+                });
+    }
+
+    @Endpoint(
+            route = "GET /broker-groups/{name}/spread-topics",
+            action = "SPREAD_TOPICS",
+            summary = "Lists the topics that a broker group lacks.")
+    public TopologyPlan previewSpreadTopics(String name) {
+        return context.preview(SPREAD_TOPICS, () -> expansion(name).plan());
+    }
+
+    @Endpoint(
+            route = "POST /broker-groups/{name}/spread-topics",
+            action = "SPREAD_TOPICS",
+            summary = "Adds all unordered topics to a broker group.")
+    public TopologyPlan spreadTopics(String name) {
+        return context.apply(
+                SPREAD_TOPICS, new Change(name, "", "all topics"), () -> expansion(name).run());
+    }
+
+    @Endpoint(
+            route = "GET /broker-groups/{name}/move-port",
+            action = "MOVE_GROUP_PORT",
+            summary = "Previews moving a broker group to another port.")
+    public TopologyPlan previewMovePort(String name, @Default("0") int port) {
+        return context.preview(MOVE_GROUP_PORT, () -> placement().move(name, port).plan());
+    }
+
+    @Endpoint(
+            route = "POST /broker-groups/{name}/move-port",
+            action = "MOVE_GROUP_PORT",
+            summary = "Starts moving a broker group to another port; 0 chooses a free one.")
+    public TopologyPlan movePort(String name, @Default("0") int port) {
+        return context.apply(
+                MOVE_GROUP_PORT,
+                new Change(name, "", "port=" + (port == 0 ? "automatic" : port)),
+                () -> placement().move(name, port).submit(access));
+    }
+
+    @Endpoint(
+            route = "GET /broker-groups/{name}/delete",
+            action = "DELETE_BROKER_GROUP",
+            summary = "Previews deleting a broker group.")
+    public TopologyPlan previewDelete(String name, @Default("false") boolean force) {
+        return context.preview(DELETE_BROKER_GROUP, () -> deletion(name, force).plan());
+    }
+
+    @Endpoint(
+            route = "POST /broker-groups/{name}/delete",
+            action = "DELETE_BROKER_GROUP",
+            summary =
+                    "Drains and deletes a broker group. Responds with 409 while it has unconsumed"
+                            + " messages, unless forced.")
+    public TopologyPlan delete(String name, @Default("false") boolean force) {
+        return context.apply(
+                DELETE_BROKER_GROUP,
+                new Change(name, "", "force=" + force),
+                () -> deletion(name, force).run());
+    }
+
+    @Endpoint(
+            route = "POST /broker-groups/{name}/resume",
+            action = "RESUME_BROKER_GROUP",
+            summary = "Lets a draining broker group accept messages again.")
+    public void resume(String name) {
+        context.change(
+                RESUME_BROKER_GROUP,
+                new Change(name, "draining", ""),
+                () ->
+                        access.submit(
+                                new TopologyChange.SetDraining(definition(name).name(), false)));
+    }
+
+    private boolean isWritable(String name) {
+        return access.reader().read().groups().stream()
+                .filter(
+                        group ->
+                                group.name().equals(name)
+                                        && group.inSync().size()
+                                                >= Math.min(2, group.members().size()))
+                .flatMap(group -> group.replicas().stream())
+                .anyMatch(replica -> replica.state() == Replica.State.MASTER);
+    }
+
+    private GroupDefinition definition(String name) {
+        return TopologyAccess.group(access.state(), name);
+    }
+
+    private GroupPlacement placement() {
+        return new GroupPlacement(access, access.state());
+    }
+
+    private TopicExpansion expansion(String name) {
+        return new TopicExpansion(
+                cluster.admin(), topics, new JmsManagement(context, cluster), definition(name));
+    }
+
+    private GroupDeletion deletion(String name, boolean force) {
+        return new GroupDeletion(access, cluster.admin(), topics, name, force);
+    }
+}

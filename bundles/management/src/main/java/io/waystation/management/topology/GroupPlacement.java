@@ -1,0 +1,124 @@
+package io.waystation.management.topology;
+
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.PortAllocator;
+import io.waystation.controller.TopologyChange;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.topology.TopologyPlan.Kind;
+import io.waystation.management.topology.TopologyPlan.Step;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.topology.GroupDefinition;
+import io.waystation.spi.topology.NodeInfo;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Plans the nodes and the port of a broker group against one state of the controller. */
+record GroupPlacement(TopologyAccess access, ControllerState state) {
+    private static final int DEFAULT_REPLICAS = 3;
+    private static final int DEFAULT_MIN_IN_SYNC = 2;
+
+    PlannedChange create(String name, List<String> nodes, String strategyName, int port) {
+        GroupName group = TopologyAccess.validated(() -> new GroupName(name));
+        if (state.group(group) != null) {
+            throw new ManagementException(
+                    Reason.CONFLICT, "Broker group " + name + " already exists");
+        }
+        List<NodeId> members =
+                nodes.isEmpty()
+                        ? new NodeSelector(state, access::isReachable).members(DEFAULT_REPLICAS)
+                        : nodes.stream()
+                                .map(node -> TopologyAccess.node(state, node.strip()).id())
+                                .toList();
+        String strategy = strategy(strategyName);
+        GroupDefinition definition =
+                new GroupDefinition(
+                        group,
+                        members,
+                        strategy,
+                        offset(group, members, port),
+                        GroupDefinition.Origin.CREATED,
+                        false);
+        // Explicit, because the settings of a cluster that began with one node say 1.
+        String minInSync = Integer.toString(Math.min(DEFAULT_MIN_IN_SYNC, members.size()));
+        List<Step> steps = new ArrayList<>(List.of(Kind.CREATE_GROUP.with(name, strategy)));
+        if (strategy.equals("sync")) {
+            steps.add(Kind.MIN_IN_SYNC.with(minInSync));
+        }
+        steps.addAll(listeners(definition));
+        return PlannedChange.of(
+                state,
+                new TopologyChange.CreateGroup(definition, Map.of("minInSync", minInSync)),
+                steps,
+                probe(definition, strategy));
+    }
+
+    PlannedChange move(String name, int port) {
+        GroupDefinition current = TopologyAccess.group(state, name);
+        GroupDefinition moved =
+                current.withPortOffset(offset(current.name(), current.members(), port));
+        List<Step> steps = new ArrayList<>(listeners(moved));
+        steps.add(Kind.REOPEN.with(name));
+        List<String> obstacles =
+                moved.portOffset() == current.portOffset()
+                        ? List.of("Broker group " + name + " already has this port")
+                        : probe(moved, "");
+        return PlannedChange.of(
+                state,
+                new TopologyChange.MovePort(moved.name(), moved.portOffset()),
+                steps,
+                obstacles);
+    }
+
+    /** The names of plugins' strategies are case-sensitive. */
+    private static String strategy(String name) {
+        if (name.isBlank()) {
+            throw new ManagementException(Reason.INVALID, "strategy must not be empty");
+        }
+        return Stream.of("sync", "async", "raft")
+                .filter(name.strip()::equalsIgnoreCase)
+                .findFirst()
+                .orElse(name.strip());
+    }
+
+    private int offset(GroupName group, List<NodeId> members, int port) {
+        return port == 0 || members.isEmpty()
+                ? TopologyAccess.validated(() -> PortAllocator.allocate(state.topology(), group))
+                : port - info(members.getFirst()).brokerPort(0);
+    }
+
+    private List<Step> listeners(GroupDefinition group) {
+        return group.members().stream()
+                .map(this::info)
+                .map(
+                        node ->
+                                Kind.LISTEN.with(
+                                        node.id(),
+                                        node.zone(),
+                                        node.brokerPort(group.portOffset())))
+                .toList();
+    }
+
+    private List<String> probe(GroupDefinition group, String strategy) {
+        List<String> obstacles = new ArrayList<>(access.unreachable(group.members()));
+        if (obstacles.isEmpty()) {
+            for (NodeId node : group.members()) {
+                NodeAgent.Probe probe =
+                        new NodeAgent.Probe(info(node).brokerPort(group.portOffset()), strategy);
+                access.calls()
+                        .call(node.value(), NodeAgent.PROBE, probe)
+                        .problems()
+                        .forEach(problem -> obstacles.add("On node " + node + ", " + problem));
+            }
+        }
+        return obstacles;
+    }
+
+    private NodeInfo info(NodeId node) {
+        return TopologyAccess.node(state, node.value());
+    }
+}

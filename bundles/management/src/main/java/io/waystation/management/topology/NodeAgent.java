@@ -1,0 +1,103 @@
+package io.waystation.management.topology;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.state.LocalSettings;
+import io.waystation.spi.replication.ReplicationStrategy;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The calls that topology actions make on a particular node. Thread-safe. */
+public final class NodeAgent {
+    static final NodeCall<Probe, Findings> PROBE =
+            new NodeCall<>("topology.probe", Probe.class, Findings.class);
+    static final NodeCall<Profile, Profile> CONFIGURE =
+            new NodeCall<>("topology.configure", Profile.class, Profile.class);
+
+    /** Whether a replica could start on a port; the strategy is empty if it need not be checked. */
+    public record Probe(int port, String strategy) {}
+
+    /** Why a replica could not start. */
+    public record Findings(List<String> problems) {}
+
+    /** The zone and roles of a node from its next start on. */
+    public record Profile(String zone, List<String> roles) {}
+
+    private final BundleContext container;
+    private final LocalSettings settings;
+
+    public NodeAgent(BundleContext container) {
+        this.container = container;
+        settings = new LocalSettings(container);
+    }
+
+    public void serve(NodeCalls calls) {
+        calls.serve(PROBE, this::probe);
+        calls.serve(CONFIGURE, this::configure);
+    }
+
+    private Profile configure(Profile profile) {
+        try {
+            Map<String, String> unused =
+                    settings.change(
+                            Map.of(
+                                    "node.zone",
+                                    profile.zone(),
+                                    "node.roles",
+                                    String.join(",", profile.roles())));
+            return profile;
+        } catch (IllegalArgumentException e) {
+            throw new ManagementException(
+                    ManagementException.Reason.INVALID, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private Findings probe(Probe probe) {
+        Map<String, String> values = settings.read();
+        List<String> problems = new ArrayList<>();
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.setReuseAddress(true);
+            socket.bind(
+                    new InetSocketAddress(values.getOrDefault("bind.address", ""), probe.port()));
+        } catch (IOException | IllegalArgumentException e) {
+            problems.add("port " + probe.port() + " cannot be opened (" + e.getMessage() + ")");
+        }
+        Set<String> installed = strategies();
+        if (!probe.strategy().isEmpty() && !installed.contains(probe.strategy())) {
+            problems.add("strategy " + probe.strategy() + " is not one of " + installed);
+        }
+        if (probe.strategy().equals("raft") && !"sync".equals(values.get("store.flush"))) {
+            problems.add("strategy raft requires store.flush=sync");
+        }
+        return new Findings(problems);
+    }
+
+    private Set<String> strategies() {
+        Set<String> names = new TreeSet<>();
+        try {
+            for (var reference : container.getServiceReferences(ReplicationStrategy.class, null)) {
+                ReplicationStrategy strategy = container.getService(reference);
+                if (strategy != null) {
+                    names.add(strategy.name());
+                    container.ungetService(reference);
+                }
+            }
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+        // It neither replicates nor reports to the controller.
+        names.remove("single");
+        return names;
+    }
+}

@@ -1,0 +1,188 @@
+package io.waystation.management.topology;
+
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.GroupRecord;
+import io.waystation.controller.TopologyChange;
+import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Role;
+import io.waystation.management.cluster.Nodes;
+import io.waystation.management.topology.TopologyPlan.Kind;
+import io.waystation.management.topology.TopologyPlan.Step;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.topology.NodeInfo;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Shows the topology, and changes and decommissions nodes, for one operator. Thread-safe. A change
+ * throws INVALID with the obstacles that its preview lists.
+ */
+public final class NodeLifecycle {
+    public static final Action CHANGE_NODE =
+            Action.of("CHANGE_NODE", Role.ADMINISTRATOR)
+                    .previewedBy(Role.VIEWER)
+                    .allowedForLocalUser();
+    public static final Action DECOMMISSION_NODE =
+            Action.of("DECOMMISSION_NODE", Role.ADMINISTRATOR)
+                    .previewedBy(Role.VIEWER)
+                    .allowedForLocalUser();
+    public static final Action CANCEL_DECOMMISSION =
+            Action.of("CANCEL_DECOMMISSION", Role.OPERATOR);
+
+    /** The roles that a node can have. */
+    public static final List<String> ROLES = List.of("nameserver", "broker", "console");
+
+    private final TopologyAccess access;
+    private final ActionContext context;
+    private final Nodes nodes;
+
+    public NodeLifecycle(TopologyAccess access, Nodes nodes) {
+        this.access = access;
+        this.context = access.context();
+        this.nodes = nodes;
+    }
+
+    @Endpoint(
+            route = "GET /topology",
+            action = "SEE_NODES",
+            summary =
+                    "Returns the nodes, broker groups and name servers that the controller has"
+                            + " recorded.")
+    public TopologyReport topology() {
+        return context.read(
+                Nodes.SEE_NODES, () -> TopologyReport.of(access.state(), access::isReachable));
+    }
+
+    @Endpoint(
+            route = "GET /nodes/{name}/decommission",
+            action = "DECOMMISSION_NODE",
+            summary = "Previews decommissioning a node.")
+    public TopologyPlan previewDecommission(String name, @Default("") String replacement) {
+        return context.preview(DECOMMISSION_NODE, () -> planDecommission(name, replacement).plan());
+    }
+
+    @Endpoint(
+            route = "POST /nodes/{name}/decommission",
+            action = "DECOMMISSION_NODE",
+            summary =
+                    "Starts moving a node's replicas and vote away. The controller removes the node"
+                            + " when that is complete.")
+    public TopologyPlan decommission(String name, @Default("") String replacement) {
+        return context.apply(
+                DECOMMISSION_NODE,
+                new Change(name, "", replacement),
+                () -> planDecommission(name, replacement).submit(access));
+    }
+
+    @Endpoint(
+            route = "POST /nodes/{name}/cancel-decommission",
+            action = "CANCEL_DECOMMISSION",
+            summary = "Keeps a node that is being decommissioned.")
+    public void cancelDecommission(String name) {
+        context.change(
+                CANCEL_DECOMMISSION,
+                new Change(name, "leaving", ""),
+                () -> access.submit(new TopologyChange.CancelDecommission(known(name))));
+    }
+
+    @Endpoint(
+            route = "GET /nodes/{name}/change",
+            action = "CHANGE_NODE",
+            summary = "Previews changing a node's zone or roles.")
+    public TopologyPlan previewChange(
+            String name, @Default("") String zone, @Default("") List<String> roles) {
+        return context.preview(CHANGE_NODE, () -> planChange(name, profile(name, zone, roles)));
+    }
+
+    @Endpoint(
+            route = "POST /nodes/{name}/change",
+            action = "CHANGE_NODE",
+            summary = "Changes a node's zone or roles, and restarts it.")
+    public TopologyPlan change(
+            String name, @Default("") String zone, @Default("") List<String> roles) {
+        return context.apply(
+                CHANGE_NODE,
+                new Change(name, "", "zone=" + zone + " roles=" + roles),
+                () -> {
+                    NodeAgent.Profile profile = profile(name, zone, roles);
+                    TopologyPlan plan = planChange(name, profile).checked();
+                    NodeAgent.Profile unused =
+                            access.calls().call(name, NodeAgent.CONFIGURE, profile);
+                    nodes.restart(name);
+                    return plan;
+                });
+    }
+
+    private PlannedChange planDecommission(String name, String replacement) {
+        NodeSelector selector = new NodeSelector(access.state(), access::isReachable);
+        return new DecommissionPlanner(selector, known(name), replacement)
+                .plan(access.reader().read().groups());
+    }
+
+    /** A node that was retired before feature level 2 is listed, but has never registered. */
+    private NodeId known(String name) {
+        if (nodes.list().stream().noneMatch(node -> node.id().equals(name))) {
+            throw new ManagementException(Reason.NOT_FOUND, "There is no node " + name);
+        }
+        return new NodeId(name);
+    }
+
+    private NodeAgent.Profile profile(String name, String zone, List<String> roles) {
+        NodeInfo node = TopologyAccess.node(access.state(), name);
+        return new NodeAgent.Profile(
+                zone.isBlank() ? node.zone() : zone.strip(),
+                roles.isEmpty() ? node.roles() : roles);
+    }
+
+    private TopologyPlan planChange(String name, NodeAgent.Profile profile) {
+        ControllerState state = access.state();
+        NodeInfo node = TopologyAccess.node(state, name);
+        List<String> roles = profile.roles();
+        List<Step> steps = new ArrayList<>();
+        List<String> obstacles = new ArrayList<>(access.unreachable(List.of(node.id())));
+        if (!profile.zone().equals(node.zone())) {
+            steps.add(Kind.SET.with("node.zone", profile.zone()));
+        }
+        if (!Set.copyOf(roles).equals(Set.copyOf(node.roles()))) {
+            steps.add(Kind.SET.with("node.roles", String.join(",", roles)));
+        }
+        if (steps.isEmpty()) {
+            obstacles.add("Node " + name + " already has this zone and these roles");
+        }
+        if (!ROLES.containsAll(roles)) {
+            obstacles.add("roles must be among " + ROLES);
+        }
+        if (roles.contains("broker") && !roles.contains("nameserver")) {
+            obstacles.add("The broker role requires the nameserver role");
+        }
+        for (GroupRecord group : state.groups().values()) {
+            if (!group.members().contains(node.id()) && !group.wanted().contains(node.id())) {
+                continue;
+            }
+            if (!roles.contains("broker")) {
+                obstacles.add(
+                        "Node "
+                                + name
+                                + " has a replica of "
+                                + group.group()
+                                + " and needs the broker role");
+            }
+            ZoneRequirement.violation(
+                            group,
+                            state.topology().nodes().values().stream()
+                                    .filter(each -> group.wanted().contains(each.id()))
+                                    .map(each -> each.equals(node) ? profile.zone() : each.zone()))
+                    .ifPresent(obstacles::add);
+        }
+        steps.add(Kind.RESTART.with(name));
+        return new TopologyPlan(steps, obstacles);
+    }
+}

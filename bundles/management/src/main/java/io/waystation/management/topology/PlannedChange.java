@@ -1,0 +1,34 @@
+package io.waystation.management.topology;
+
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.TopologyChange;
+import io.waystation.controller.TopologyRules;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A controller change together with its preview. */
+record PlannedChange(TopologyChange change, TopologyPlan plan) {
+    /** Adds the controller's own refusal, if any, to the obstacles. */
+    static PlannedChange of(
+            ControllerState state,
+            TopologyChange change,
+            List<TopologyPlan.Step> steps,
+            List<String> obstacles) {
+        return new PlannedChange(
+                change,
+                new TopologyPlan(
+                        steps,
+                        Stream.concat(
+                                        TopologyRules.refusal(state, change).stream(),
+                                        obstacles.stream())
+                                .distinct()
+                                .toList()));
+    }
+
+    TopologyPlan submit(TopologyAccess access) {
+        TopologyPlan checked = plan.checked();
+        access.submit(change);
+        return checked;
+    }
+}

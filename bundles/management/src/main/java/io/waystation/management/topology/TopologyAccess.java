@@ -1,0 +1,111 @@
+package io.waystation.management.topology;
+
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.ControllerView;
+import io.waystation.controller.TopologyChange;
+import io.waystation.management.ActionContext;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.connect.GroupReader;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.state.Controller;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.topology.GroupDefinition;
+import io.waystation.spi.topology.NodeInfo;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** What the topology actions share. Thread-safe; its methods block. */
+public record TopologyAccess(
+        ActionContext context, Controller controller, NodeCalls calls, GroupReader reader) {
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(45);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    ControllerState state() {
+        ControllerView view =
+                controller
+                        .view()
+                        .orElseThrow(
+                                () ->
+                                        new ManagementException(
+                                                Reason.INVALID,
+                                                "This node is standalone. Create or join a cluster"
+                                                    + " first, with the setup wizard or 'waystation"
+                                                    + " setup'"));
+        if (view.state().topology().isEmpty()) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "The controller has no topology yet. It requires feature level 2: start all"
+                            + " nodes and, after an upgrade, run 'waystation cluster"
+                            + " finalize-upgrade'");
+        }
+        return view.state();
+    }
+
+    boolean isReachable(NodeId node) {
+        return calls.isReachable(node.value());
+    }
+
+    /** Returns an obstacle for each of the nodes that is unreachable. */
+    List<String> unreachable(Collection<NodeId> nodes) {
+        return nodes.stream()
+                .filter(node -> !isReachable(node))
+                .map(node -> "Node " + node + " is unreachable")
+                .toList();
+    }
+
+    void submit(TopologyChange change) {
+        controller.changeTopology(context.user(), change);
+    }
+
+    static GroupDefinition group(ControllerState state, String name) {
+        return state.topology().groups().values().stream()
+                .filter(group -> group.name().value().equals(name))
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new ManagementException(
+                                        Reason.NOT_FOUND, "There is no broker group " + name));
+    }
+
+    static NodeInfo node(ControllerState state, String name) {
+        return state.topology().nodes().values().stream()
+                .filter(node -> node.id().value().equals(name))
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new ManagementException(
+                                        Reason.NOT_FOUND,
+                                        "There is no node "
+                                                + name
+                                                + "; the registered nodes are "
+                                                + state.topology().nodes().keySet()));
+    }
+
+    /** Turns a failed input check of the SPI or the controller into INVALID. */
+    static <T> T validated(Supplier<T> value) {
+        try {
+            return value.get();
+        } catch (WaystationException e) {
+            throw new ManagementException(Reason.INVALID, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Waits for a condition, or throws FAILED with the given message. */
+    static void await(BooleanSupplier condition, String timeoutMessage) {
+        long startNs = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - startNs > TIMEOUT_NS
+                    || Thread.currentThread().isInterrupted()) {
+                throw new ManagementException(Reason.FAILED, timeoutMessage);
+            }
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.waystation.management.topology;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What a topology change would do, or has done. Immutable.
+ *
+ * @param obstacles why it is refused; empty if it is possible
+ */
+public record TopologyPlan(List<Step> steps, List<String> obstacles) {
+    /** The kinds of step. The names are part of the API and key the console's translations. */
+    public enum Kind {
+        CREATE_GROUP("Create broker group %s with strategy %s."),
+        MIN_IN_SYNC("Set minInSync to %s."),
+        LISTEN("Node %s in zone %s listens on port %s."),
+        REOPEN("The replicas of %s reopen one after another, and their clients reconnect."),
+        ADD_TOPIC("Add topic %s to %s."),
+        SKIP_TOPIC(
+                "Skip topic %s: it is ordered or linked to JMS, or its permissions differ between"
+                        + " groups."),
+        DRAIN_GROUP("Broker group %s stops accepting messages."),
+        AWAIT_CONSUMERS("Topic %s must be consumed first: %s."),
+        DISCARD("Topic %s loses %s."),
+        DELETE_TOPIC("Topic %s exists in no other group and is deleted."),
+        UNCHECKED("The messages of %s cannot be counted and are discarded: %s."),
+        DELETE_GROUP("Delete broker group %s. Its nodes keep the data in a renamed directory."),
+        MOVE_REPLICA("Copy %s to node %s, then remove it from node %s."),
+        DROP_REPLICA("Remove %s from node %s without a replacement; replicas left: %s."),
+        MOVE_VOTE("Node %s replaces node %s as a controller voter."),
+        DROP_VOTE("Node %s stops voting without a replacement; voters left: %s."),
+        REMOVE_NODE("Remove node %s from the cluster. Its name cannot be used again."),
+        NAME_SERVERS("Configure clients with the remaining name servers: %s"),
+        SET("Set %s to %s."),
+        RESTART("Node %s hands over its masters and restarts.");
+
+        private final String format;
+
+        Kind(String format) {
+            this.format = format;
+        }
+
+        Step with(Object... arguments) {
+            return new Step(
+                    this,
+                    Stream.of(arguments).map(String::valueOf).toList(),
+                    format.formatted(arguments));
+        }
+    }
+
+    /**
+     * One effect of the change.
+     *
+     * @param text the English sentence for the kind and its arguments
+     */
+    public record Step(Kind kind, List<String> arguments, String text) {}
+
+    public TopologyPlan {
+        steps = List.copyOf(steps);
+        obstacles = List.copyOf(obstacles);
+    }
+
+    /** Returns this plan, or throws INVALID with its obstacles. */
+    public TopologyPlan checked() {
+        if (!obstacles.isEmpty()) {
+            throw new ManagementException(Reason.INVALID, String.join("; ", obstacles));
+        }
+        return this;
+    }
+}

@@ -1,0 +1,90 @@
+package io.waystation.management.topology;
+
+import io.waystation.controller.ControllerState;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.replication.GroupOptions;
+import io.waystation.spi.topology.GroupDefinition;
+import io.waystation.spi.topology.NodeInfo;
+import io.waystation.spi.topology.Topology;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The topology for operators. Immutable.
+ *
+ * @param nameServers the addresses with which to configure clients
+ */
+public record TopologyReport(
+        long revision,
+        List<String> nameServers,
+        List<NodeEntry> nodes,
+        List<GroupEntry> groups,
+        List<String> removedNodes) {
+    /** The report of a standalone node. */
+    public static final TopologyReport NONE =
+            new TopologyReport(0, List.of(), List.of(), List.of(), List.of());
+
+    /** A node; {@code leaving} while it is being decommissioned. */
+    public record NodeEntry(
+            String id,
+            String zone,
+            String host,
+            List<String> roles,
+            String version,
+            boolean reachable,
+            boolean leaving) {}
+
+    /**
+     * A broker group; {@code draining} while it is being deleted.
+     *
+     * @param ports the distinct listening ports of its members
+     */
+    public record GroupEntry(
+            String name,
+            List<String> members,
+            String strategy,
+            List<Integer> ports,
+            boolean jmsHome,
+            boolean draining) {}
+
+    static TopologyReport of(ControllerState state, Predicate<NodeId> isReachable) {
+        Topology topology = state.topology();
+        return new TopologyReport(
+                topology.revision(),
+                topology.nameServers(List.of()),
+                topology.nodes().values().stream()
+                        .map(node -> node(topology, node, isReachable.test(node.id())))
+                        .toList(),
+                topology.groups().values().stream().map(group -> group(state, group)).toList(),
+                topology.removedNodes().stream().map(NodeId::value).toList());
+    }
+
+    private static NodeEntry node(Topology topology, NodeInfo node, boolean isReachable) {
+        return new NodeEntry(
+                node.id().value(),
+                node.zone(),
+                node.endpoints().host(),
+                node.roles(),
+                node.version(),
+                isReachable,
+                topology.leavingNodes().contains(node.id()));
+    }
+
+    private static GroupEntry group(ControllerState state, GroupDefinition group) {
+        GroupName name = group.name();
+        return new GroupEntry(
+                name.value(),
+                group.members().stream().map(NodeId::value).toList(),
+                state.configuration()
+                        .ofGroup(name)
+                        .getOrDefault(GroupOptions.STRATEGY, group.initialStrategy()),
+                group.members().stream()
+                        .map(node -> state.topology().port(node, name))
+                        .distinct()
+                        .toList(),
+                name.equals(state.topology().jmsHome()),
+                group.isDraining());
+    }
+}

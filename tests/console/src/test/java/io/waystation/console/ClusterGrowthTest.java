@@ -1,0 +1,202 @@
+package io.waystation.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Waystation;
+import io.waystation.system.drill.AcknowledgedMessages;
+import io.waystation.system.drill.ThreeNodes;
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.Prerequisites;
+import io.waystation.system.server.ServerKind;
+import io.waystation.wire.body.QueueData;
+import io.waystation.wire.body.TopicConfig;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Takes three default nodes to three zones and three groups in a browser, replaces the first node
+ * with a fourth and restarts all, under load and without editing a file.
+ */
+@Tag("full")
+final class ClusterGrowthTest {
+    private static final List<String> GROUPS = List.of("broker-a", "g2", "g3");
+    private static final List<String> REMAINING = List.of("n2", "n3", "n4");
+
+    @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void growsAndReplacesItsFirstNodeWithoutLoss() throws Exception {
+        Browser.assumeInstalled();
+        Prerequisites.require(CommandLine.canRunApart(), "network namespaces are not available");
+        Path directory = ServerKind.WAYSTATION.emptyFolder();
+        Path output = directory.resolve("scenario.out");
+        Process scenario =
+                new ProcessBuilder(
+                                "unshare",
+                                "--map-root-user",
+                                "--net",
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-Dbrowser.timeoutS=" + Long.getLong("browser.timeoutS", 180),
+                                "-D" + NamedHosts.HOSTS_FILE + "=" + directory.resolve("hosts"),
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                ClusterGrowthTest.class.getName())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+        try {
+            assertEquals(0, scenario.waitFor(), Files.readString(output));
+        } finally {
+            scenario.descendants().forEach(ProcessHandle::destroyForcibly);
+            scenario.destroyForcibly();
+        }
+    }
+
+    /** Runs in a network namespace of its own, which routes between those of the nodes. */
+    public static void main(String[] arguments) throws IOException {
+        try (NamedHosts hosts = new NamedHosts(List.of("n1", "n2", "n3", "n4"));
+                Browser browser =
+                        Browser.open(hosts.consoleUrl("n1"), "en-US", "--no-proxy-server")) {
+            new Scenario(hosts, browser).run();
+        }
+    }
+
+    private record Scenario(NamedHosts hosts, Browser browser) {
+        void run() throws IOException {
+            found();
+            join("n2", "zone-b");
+            join("n3", "zone-c");
+            try (Waystation client =
+                    Waystation.connect(ClientOptions.of(NamedHosts.nameServer("n1")))) {
+                client.admin()
+                        .putTopic(
+                                new TopicConfig(
+                                        "orders",
+                                        2,
+                                        2,
+                                        QueueData.PERM_READ | QueueData.PERM_WRITE,
+                                        false));
+            }
+            try (AcknowledgedMessages messages =
+                    new AcknowledgedMessages(
+                            NamedHosts.nameServer("n1") + ";" + NamedHosts.nameServer("n2"),
+                            "orders")) {
+                grow();
+                GROUPS.forEach(messages::awaitMoreIn);
+                replaceFirstNode();
+                GROUPS.forEach(messages::awaitMoreIn);
+                hosts.stop(REMAINING);
+                hosts.start(REMAINING);
+                awaitInSync();
+                GROUPS.forEach(messages::awaitMoreIn);
+                for (String node : REMAINING) {
+                    Awaitility.await()
+                            .atMost(ThreeNodes.LIMIT)
+                            .ignoreExceptions()
+                            .untilAsserted(
+                                    () ->
+                                            assertEquals(
+                                                    Set.of(),
+                                                    messages.missing(NamedHosts.nameServer(node))));
+                    hosts.await(
+                            node,
+                            "node list",
+                            nodes ->
+                                    nodes.findValuesAsText("id").equals(REMAINING)
+                                            && nodes.findValuesAsText("zone")
+                                                    .equals(List.of("zone-b", "zone-c", "zone-a"))
+                                            && !nodes.findValuesAsText("voter").contains("false"));
+                }
+            }
+        }
+
+        private void found() throws IOException {
+            beginWizard("n1", "zone-a");
+            browser.click("#next");
+            browser.click("#strategy vaadin-radio-button:nth-of-type(2)");
+            finishWizard();
+            browser.seePath("/welcome");
+            hosts.await("n1", "cluster topology", topology -> topology.path("groups").size() == 1);
+        }
+
+        private void join(String node, String zone) throws IOException {
+            browser.go("/nodes");
+            browser.click("#invite");
+            String token = browser.areaText("#invitation");
+            beginWizard(node, zone);
+            browser.typeArea("#invitation", token);
+            finishWizard();
+            hosts.await(
+                    "n1",
+                    "cluster topology",
+                    topology -> topology.findValuesAsText("id").contains(node));
+            browser.moveTo(hosts.consoleUrl("n1"));
+        }
+
+        private void beginWizard(String node, String zone) throws IOException {
+            hosts.start(List.of(node));
+            browser.moveTo(hosts.consoleUrl(node));
+            ConsoleNode.setUp(browser, hosts.home(node));
+            browser.type("#node-name", node);
+            browser.type("#node-zone", zone);
+            browser.click("#next");
+            browser.type("#node-address", NamedHosts.hostName(node));
+        }
+
+        private void finishWizard() {
+            browser.click("#next");
+            browser.seeText("#changes", "cluster.nodes = ");
+            browser.click("#next");
+        }
+
+        private void grow() {
+            browser.go("/");
+            browser.click("#repair-cluster");
+            browser.seeText("#preview", "n3");
+            browser.click("#submit");
+            hosts.await(
+                    "n1",
+                    "broker-group list",
+                    groups -> groups.path(0).path("minInSync").asInt() == 2);
+
+            TopologyPage page = new TopologyPage(browser);
+            page.createGroup("g2", "sync");
+            page.createGroup("g3", "raft");
+            browser.seeText("#groups", "10931");
+            awaitInSync();
+        }
+
+        private void replaceFirstNode() throws IOException {
+            join("n4", "zone-a");
+            TopologyPage page = new TopologyPage(browser);
+            page.press("#nodes", "n1", "#decommission");
+            browser.seeText("#preview", "Node n4 replaces node n1");
+            browser.picture("decommission");
+            page.submit("Copy g3 to node n4", "Decommissioning started");
+            hosts.await("n2", "node list", nodes -> nodes.findValuesAsText("id").equals(REMAINING));
+            browser.seeTextGone("#nodes", "n1");
+            hosts.stop(List.of("n1"));
+        }
+
+        private void awaitInSync() {
+            hosts.await(
+                    "n2",
+                    "broker-group list",
+                    groups ->
+                            groups.size() == GROUPS.size()
+                                    && groups.valueStream()
+                                            .allMatch(group -> group.path("inSync").size() == 3));
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.waystation.console;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.drill.cluster.Namespaces;
+import io.waystation.system.drill.ThreeNodes;
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.system.server.Locations;
+
+import org.awaitility.Awaitility;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Nodes with default ports, each in a network namespace with a host name. Only their consoles are
+ * opened to the browser. The JVM must be alone in its own namespace and have {@code
+ * jdk.net.hosts.file} set.
+ */
+final class NamedHosts implements AutoCloseable {
+    static final String HOSTS_FILE = "jdk.net.hosts.file";
+
+    private final Path hostsFile = Path.of(System.getProperty(HOSTS_FILE));
+    private final Namespaces network;
+    private final Map<String, Process> processes = new HashMap<>();
+
+    NamedHosts(List<String> nodes) throws IOException {
+        network = new Namespaces(nodes);
+        Files.write(
+                hostsFile,
+                Stream.concat(
+                                Stream.of(
+                                        "127.0.0.1 localhost "
+                                                + Files.readString(
+                                                                Path.of(
+                                                                        "/proc/sys/kernel/hostname"))
+                                                        .strip()),
+                                nodes.stream()
+                                        .map(node -> network.host(node) + " " + hostName(node)))
+                        .toList());
+    }
+
+    static String hostName(String node) {
+        return node + ".mq.test";
+    }
+
+    static String nameServer(String node) {
+        return hostName(node) + ":9876";
+    }
+
+    String consoleUrl(String node) {
+        return "http://" + network.host(node) + ":8180";
+    }
+
+    Path home(String node) {
+        return hostsFile.resolveSibling(node);
+    }
+
+    /** Starts nodes and waits until they are ready. */
+    void start(List<String> nodes) throws IOException {
+        for (String node : nodes) {
+            List<String> command = new ArrayList<>(network.entrance(node));
+            command.addAll(
+                    List.of(
+                            Locations.installation().resolve("bin/waystation").toString(),
+                            "run",
+                            "--home=" + Files.createDirectories(home(node)),
+                            "-Dconsole.address=" + network.host(node),
+                            "-Dconsole.insecure=true"));
+            ProcessBuilder builder =
+                    new ProcessBuilder(command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(output(node).toFile());
+            builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+            builder.environment().put("JAVA_TOOL_OPTIONS", "-D" + HOSTS_FILE + "=" + hostsFile);
+            processes.put(node, builder.start());
+        }
+        for (String node : nodes) {
+            Awaitility.await(node + " is ready")
+                    .atMost(ThreeNodes.LIMIT)
+                    .failFast(() -> !processes.get(node).isAlive())
+                    .until(() -> Files.readString(output(node)).contains("READY "));
+        }
+    }
+
+    void stop(List<String> nodes) {
+        nodes.forEach(node -> processes.get(node).destroy());
+        nodes.forEach(node -> processes.remove(node).onExit().join());
+    }
+
+    /** Waits until the JSON output of a command on a node meets a condition. */
+    void await(String node, String command, Predicate<JsonNode> condition) {
+        Awaitility.await(command)
+                .atMost(ThreeNodes.LIMIT)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(
+                        () -> {
+                            Outcome outcome =
+                                    CommandLine.tell(home(node), (command + " --json").split(" "));
+                            assertTrue(
+                                    outcome.code() == 0
+                                            && condition.test(
+                                                    ThreeNodes.JSON.readTree(outcome.out())),
+                                    outcome::toString);
+                        });
+    }
+
+    private Path output(String node) {
+        return hostsFile.resolveSibling(node + ".out");
+    }
+
+    @Override
+    public void close() {
+        processes.values().forEach(Process::destroyForcibly);
+        network.close();
+    }
+}

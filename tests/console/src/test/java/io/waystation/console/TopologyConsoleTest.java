@@ -1,0 +1,126 @@
+package io.waystation.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.waystation.system.drill.AcknowledgedMessages;
+import io.waystation.system.drill.ThreeNodes;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+
+/** Every action of the Topology view, on three nodes under load. */
+@Tag("full")
+final class TopologyConsoleTest {
+    @Test
+    @CarriesOut(
+            view = "Topology",
+            value = {
+                "CREATE_BROKER_GROUP",
+                "SPREAD_TOPICS",
+                "MOVE_GROUP_PORT",
+                "DELETE_BROKER_GROUP",
+                "RESUME_BROKER_GROUP",
+                "CHANGE_NODE",
+                "DECOMMISSION_NODE",
+                "CANCEL_DECOMMISSION"
+            })
+    void changesGroupsAndNodes() throws Exception {
+        Browser.assumeInstalled();
+        try (ThreeNodes nodes = new ThreeNodes("sync", Map.of())) {
+            for (String node : List.of("n2", "n3")) {
+                Files.writeString(
+                        nodes.home(node).resolve("etc/waystation.properties"),
+                        "node.roles = nameserver,broker\napi.port = 0\n",
+                        StandardOpenOption.APPEND);
+            }
+            nodes.start();
+            assertEquals(0, nodes.tell("n1", "topic", "create", "orders").code());
+            String nameServers = nodes.cluster().nameServers();
+            try (Browser browser = Browser.open(consoleUrl(nodes.home("n1")), "en-US");
+                    AcknowledgedMessages messages =
+                            new AcknowledgedMessages(nameServers, "orders")) {
+                ConsoleNode.setUp(browser, nodes.home("n1"));
+                TopologyPage page = new TopologyPage(browser);
+                changeGroups(page, messages);
+                changeNodes(page, nodes);
+                messages.awaitMoreIn("g1");
+                messages.awaitMoreIn("g2");
+                assertEquals(Set.of(), messages.missing(nameServers));
+
+                page.press("#groups", "g2", "#delete-broker-group");
+                browser.click("#force input");
+                page.submit("Topic orders loses", "Broker group deleted");
+                browser.seeTextGone("#groups", "g2");
+            }
+        }
+    }
+
+    private static void changeGroups(TopologyPage page, AcknowledgedMessages messages) {
+        page.createGroup("g2", "raft");
+        messages.awaitMoreIn("g2");
+        page.press("#groups", "g2", "#delete-broker-group");
+        page.submit("must be consumed first", "is draining");
+        page.browser().seeText("#groups", "Draining");
+        page.browser().picture("topology");
+        page.press("#groups", "g2", "#resume-broker-group");
+        page.browser().seeTextGone("#groups", "Draining");
+        page.press("#groups", "g1", "#move-port");
+        page.submit("reopen one after another", "moving to the new port");
+    }
+
+    private static void changeNodes(TopologyPage page, ThreeNodes nodes) throws Exception {
+        Browser browser = page.browser();
+        page.press("#nodes", "n2", "#change-node");
+        browser.type("#zone", "east");
+        page.submit("Set node.zone to east", "is restarting");
+        browser.seeText("#nodes", "east");
+        awaitInSync(nodes, 3);
+
+        // With n3 down, n2 cannot leave: only one replica would be in sync.
+        nodes.cluster().kill("n3");
+        awaitInSync(nodes, 2);
+        page.press("#nodes", "n2", "#decommission");
+        page.submit("Remove node n2", "Decommissioning started");
+        browser.seeText("#nodes", "Leaving");
+        page.press("#nodes", "n2", "#cancel-decommission");
+        browser.seeTextGone("#nodes", "Leaving");
+        assertFalse(nodes.ask("n1", "voter", "list").findValuesAsText("wanted").contains("false"));
+
+        page.press("#nodes", "n3", "#decommission");
+        page.submit("Remove node n3", "Decommissioning started");
+        browser.seeTextGone("#nodes", "n3");
+        nodes.await("n3 is forgotten", () -> nodes.ask("n2", "node", "list").size() == 2);
+    }
+
+    private static void awaitInSync(ThreeNodes nodes, int replicas) throws Exception {
+        nodes.await(
+                replicas + " in sync",
+                () ->
+                        nodes.ask("n1", "broker-group", "list")
+                                .valueStream()
+                                .allMatch(
+                                        group ->
+                                                group.path("inSync").size() == replicas
+                                                        && !group.path("master")
+                                                                .asText()
+                                                                .isEmpty()));
+    }
+
+    private static String consoleUrl(Path home) throws IOException {
+        Properties settings = new Properties();
+        settings.load(
+                new StringReader(Files.readString(home.resolve("etc/waystation.properties"))));
+        return "http://127.0.0.1:" + settings.getProperty("console.port");
+    }
+}

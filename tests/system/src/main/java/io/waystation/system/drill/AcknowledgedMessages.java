@@ -1,0 +1,86 @@
+package io.waystation.system.drill;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.PullResult;
+import io.waystation.client.Puller;
+import io.waystation.client.Waystation;
+import io.waystation.client.WaystationException;
+import io.waystation.wire.body.MessageQueue;
+
+import org.awaitility.Awaitility;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Sends numbered messages in the background, and checks that each acknowledged one is stored. */
+public final class AcknowledgedMessages implements AutoCloseable {
+    private static final int MESSAGES_MAX = 20_000;
+    private static final long INTERVAL_MS = 100;
+
+    private final String topic;
+    private final Waystation client;
+    private final Producer producer;
+    private final Map<String, String> groupByBody = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
+    private int sent;
+
+    public AcknowledgedMessages(String nameServers, String topic) {
+        this.topic = topic;
+        client = Waystation.connect(ClientOptions.of(nameServers));
+        producer = client.producer(ProducerOptions.group("acknowledged"));
+        var unused =
+                sender.scheduleWithFixedDelay(this::send, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void send() {
+        String body = "message " + sent++;
+        try {
+            if (sent <= MESSAGES_MAX) {
+                groupByBody.put(body, producer.send(Message.of(topic, body)).queue().brokerName());
+            }
+        } catch (WaystationException unacknowledged) {
+            // It may or may not be stored.
+        }
+    }
+
+    /** Waits until a group has acknowledged another message. */
+    public void awaitMoreIn(String group) {
+        int before = Collections.frequency(groupByBody.values(), group);
+        Awaitility.await("a message in " + group)
+                .atMost(ThreeNodes.LIMIT)
+                .until(() -> Collections.frequency(groupByBody.values(), group) > before);
+    }
+
+    /**
+     * Returns the messages acknowledged so far that a new client of these name servers cannot read.
+     */
+    public Set<String> missing(String nameServers) {
+        Set<String> missing = new TreeSet<>(groupByBody.keySet());
+        try (Waystation reader = Waystation.connect(ClientOptions.of(nameServers))) {
+            Puller puller = reader.puller("verifier");
+            for (MessageQueue queue : puller.queues(topic)) {
+                for (long offset = 0, end = puller.maxOffset(queue); offset < end; ) {
+                    PullResult result = puller.pull(queue, offset, "*", 1_000, 0);
+                    result.messages().forEach(message -> missing.remove(message.text()));
+                    offset = result.nextOffset();
+                }
+            }
+        }
+        return missing;
+    }
+
+    @Override
+    public void close() {
+        sender.close();
+        client.close();
+    }
+}

@@ -1,0 +1,5 @@
+/** The view that changes the cluster's nodes and broker groups. */
+@NullMarked
+package io.waystation.webapp.ui.topology;
+
+import org.jspecify.annotations.NullMarked;
