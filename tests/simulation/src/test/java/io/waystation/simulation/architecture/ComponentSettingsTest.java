@@ -1,0 +1,42 @@
+package io.waystation.simulation.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchCondition;
+import com.tngtech.archunit.lang.ArchRule;
+
+import io.waystation.spi.settings.catalog.SettingsCatalog;
+
+/** A misspelt configuration element would read as 0 or null, and a second default could drift. */
+@AnalyzeClasses(
+        packages = "io.waystation",
+        importOptions = {ImportOption.DoNotIncludeTests.class, LayersTest.Shipped.class})
+class ComponentSettingsTest {
+
+    @ArchTest
+    static final ArchRule componentsReadOnlyDeclaredSettings =
+            methods()
+                    .that()
+                    .areDeclaredInClassesThat()
+                    .areAnnotations()
+                    .and()
+                    .areDeclaredInClassesThat()
+                    .haveSimpleNameEndingWith("Settings")
+                    .and()
+                    .doNotHaveName("data_folder")
+                    .should(
+                            ArchCondition.from(
+                                    DescribedPredicate.describe(
+                                            "name a declared setting and have no default",
+                                            ComponentSettingsTest::readsADeclaredSetting)));
+
+    private static boolean readsADeclaredSetting(JavaMethod element) {
+        return element.getDefaultValue().isEmpty()
+                && SettingsCatalog.find(element.getName().replace('_', '.')).isPresent();
+    }
+}

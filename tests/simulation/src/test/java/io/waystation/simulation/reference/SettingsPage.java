@@ -1,0 +1,75 @@
+package io.waystation.simulation.reference;
+
+import io.waystation.controller.ConfigurationCatalogue;
+import io.waystation.spi.settings.Scope;
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** {@code docs/reference/settings.md}. */
+final class SettingsPage {
+
+    private SettingsPage() {}
+
+    static String text() {
+        Markdown page = new Markdown();
+        page.block(
+"""
+# Settings reference
+
+A number is in the unit that its key names (`Ms`, `hours`, `bytes`). You can also write a unit, such as `30s`, `7d` or
+`10GB`; sizes are powers of 1024. See [Configuration](../configuration.md) for procedures.
+
+## Node settings
+
+Set these in `etc/waystation.properties` and restart the node, or pass `-D key=value` to `waystation run`. An unknown key
+or an invalid value prevents the start. Keys of the form `plugin.NAME.KEY` belong to [plugins](../plugins.md).
+""");
+        for (SettingsCatalog.Section section : SettingsCatalog.SECTIONS) {
+            if (!section.of(Scope.NODE).isEmpty()) {
+                page.block("### " + section.title());
+                table(page, section.of(Scope.NODE));
+            }
+        }
+        page.block(
+"""
+## Broker group options
+
+In a cluster, set these with `waystation config set group.NAME.KEY=VALUE` or in the console. They apply without a restart.
+""");
+        table(page, ConfigurationCatalogue.GROUP_OPTIONS);
+        page.block("## Cluster options\n\nThe remaining keys of the configuration document.");
+        table(page, ConfigurationCatalogue.CLUSTER_OPTIONS);
+        page.block(
+"""
+## Console settings
+
+Set these on the console's *Settings* page or through `/api/v1/settings`. They apply to all nodes without a restart.
+""");
+        table(
+                page,
+                Stream.of(io.waystation.management.alert.Setting.values())
+                        .map(setting -> setting.declaration())
+                        .toList());
+        return page.toString();
+    }
+
+    private static void table(Markdown page, List<Setting> settings) {
+        page.table(
+                settings.stream().map(SettingsPage::row).toList(),
+                "Key",
+                "Default",
+                "Description",
+                "Valid values");
+    }
+
+    private static List<String> row(Setting setting) {
+        return List.of(
+                Markdown.code(setting.key()),
+                Markdown.code(setting.defaultText()),
+                Markdown.text(setting.description()),
+                Markdown.text(setting.type().range()));
+    }
+}
