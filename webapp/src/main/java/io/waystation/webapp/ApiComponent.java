@@ -1,6 +1,7 @@
 package io.waystation.webapp;
 
 import io.waystation.management.api.HttpApi;
+import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -39,12 +40,13 @@ public final class ApiComponent {
     public ApiComponent(
             ConsoleComponent.Settings settings,
             BundleContext context,
-            @Reference ServiceReference<HttpApi> api) {
+            @Reference ServiceReference<HttpApi> api,
+            @Reference NodeTransport transport) {
         urlFile = Path.of(settings.data_folder(), "api-url");
         try {
             Files.deleteIfExists(urlFile);
             if (settings.api_enabled() && !List.of(settings.node_roles()).contains("console")) {
-                listener = new HttpListener(settings, false);
+                listener = new HttpListener(settings, false, transport.tls());
                 listener.start(context, api);
                 Files.writeString(urlFile, listener.url());
                 LOG.info("HTTP API at {}", listener.url());

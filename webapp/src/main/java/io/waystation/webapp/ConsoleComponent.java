@@ -1,6 +1,7 @@
 package io.waystation.webapp;
 
 import io.waystation.management.api.HttpApi;
+import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -65,8 +66,11 @@ public final class ConsoleComponent {
      */
     @Activate
     public ConsoleComponent(
-            Settings settings, BundleContext context, @Reference ServiceReference<HttpApi> api) {
-        listener = new HttpListener(settings, true);
+            Settings settings,
+            BundleContext context,
+            @Reference ServiceReference<HttpApi> api,
+            @Reference NodeTransport transport) {
+        listener = new HttpListener(settings, true, transport.tls());
         registration =
                 context.registerService(
                         ConsoleComponent.class,

@@ -152,9 +152,7 @@ public final class ConsoleServer {
                 new SecureRequestCustomizer(false, false, STRICT_TRANSPORT_S, false));
         HttpConnectionFactory http = new HttpConnectionFactory(configuration);
         SslContextFactory.Server context = new SslContextFactory.Server();
-        context.setKeyStore(key.store());
-        context.setKeyStorePassword(key.password());
-        context.setCertAlias(key.alias());
+        context.setSslContext(key.context());
         context.setIncludeProtocols("TLSv1.3", "TLSv1.2");
         SslConnectionFactory tls = new SslConnectionFactory(context, http.getProtocol());
         return new ServerConnector(server, 1, 1, new DetectorConnectionFactory(tls), http);

@@ -1,6 +1,7 @@
 package io.waystation.webapp;
 
 import io.waystation.management.api.HttpApi;
+import io.waystation.spi.tls.NodeTls;
 import io.waystation.webapp.ConsoleComponent.Settings;
 import io.waystation.webapp.tls.SelfSignedCertificate;
 import io.waystation.webapp.tls.ServerKey;
@@ -49,11 +50,11 @@ final class HttpListener {
     /**
      * @throws IllegalStateException with a message for the operator
      */
-    HttpListener(Settings settings, boolean hasConsole) {
+    HttpListener(Settings settings, boolean hasConsole, NodeTls tls) {
         this.settings = settings;
         this.hasConsole = hasConsole;
         address = ConsoleAddress.of(settings);
-        key = address.isSecure() ? key(settings, address) : null;
+        key = address.isSecure() ? key(settings, address, tls) : null;
         port =
                 hasConsole
                         ? open("console.port", address.bind(), settings.console_port())
@@ -61,13 +62,16 @@ final class HttpListener {
         url = address.url(port.socket().getLocalPort());
     }
 
-    private static ServerKey key(Settings settings, ConsoleAddress address) {
+    private static ServerKey key(Settings settings, ConsoleAddress address, NodeTls tls) {
         Path data = Path.of(settings.data_folder());
         if (settings.console_tls_keystore().isEmpty()) {
-            return SelfSignedCertificate.in(
-                    data.resolve("console-tls"), settings.node_id(), address.hosts());
+            return ServerKey.ofNode(
+                    tls,
+                    SelfSignedCertificate.in(
+                            data.resolve("console-tls"), settings.node_id(), address.hosts()));
         }
-        return ServerKey.read(
+        return ServerKey.configured(
+                tls,
                 data.resolveSibling(settings.console_tls_keystore()),
                 data.resolveSibling(settings.console_tls_passwordFile()));
     }
@@ -150,7 +154,12 @@ final class HttpListener {
                 .certificateUntil(
                         key == null
                                 ? 0
-                                : key.certificate().getNotAfter().toInstant().toEpochMilli());
+                                : key.current()
+                                        .get()
+                                        .certificate()
+                                        .getNotAfter()
+                                        .toInstant()
+                                        .toEpochMilli());
         ConsoleServer started =
                 ConsoleServer.start(port, api, key, settings.metrics_openToLoopback(), hasConsole);
         if (!keep(started)) {

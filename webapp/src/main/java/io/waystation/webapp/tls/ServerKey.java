@@ -1,98 +1,54 @@
 package io.waystation.webapp.tls;
 
+import io.waystation.spi.tls.CertificateInfo;
+import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.tls.TlsContexts;
+import io.waystation.spi.tls.TlsFiles;
+import io.waystation.spi.tls.TlsIdentity;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.MessageDigest;
-import java.security.PrivateKey;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
-import java.util.Collections;
-import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
-/**
- * The key with which the console proves to browsers that it is this node.
- *
- * @param store holds the key and its certificates
- * @param alias of the key in the store
- * @param password of the store and of the key
- * @param certificate what browsers are shown
- */
-public record ServerKey(
-        KeyStore store, String alias, String password, X509Certificate certificate) {
+import javax.net.ssl.SSLContext;
 
-    static final String KEYSTORE = "console.tls.keystore";
-    static final String PASSWORD_FILE = "console.tls.passwordFile";
-
+/** The identity that the HTTPS port presents; it changes without a restart. Thread-safe. */
+public record ServerKey(Supplier<TlsIdentity> current) {
     private static final Logger LOG = LoggerFactory.getLogger(ServerKey.class);
 
-    /**
-     * Reads a key store, PKCS #12 or JKS: the first key in it that has a certificate.
-     *
-     * @param passwordFile its first line is the password of the store and of the key
-     * @throws IllegalStateException with a message for the operator, which names the setting
-     */
-    public static ServerKey read(Path file, Path passwordFile) {
-        String password = firstLine(passwordFile);
+    /** Uses the operator's key store for the console. Throws if it is unreadable. */
+    public static ServerKey configured(NodeTls tls, Path file, Path passwordFile) {
+        Supplier<TlsFiles.Content> files =
+                tls.watch("console.tls.keystore", new TlsFiles(file, null, passwordFile));
         try {
-            KeyStore store = KeyStore.getInstance(file.toFile(), password.toCharArray());
-            for (String alias : Collections.list(store.aliases())) {
-                if (store.getCertificate(alias) instanceof X509Certificate certificate
-                        && store.getKey(alias, password.toCharArray()) instanceof PrivateKey) {
-                    return new ServerKey(store, alias, password, certificate).told(file);
-                }
-            }
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new IllegalStateException(
-                    KEYSTORE
-                            + " "
-                            + file
-                            + " cannot be opened with the password in "
-                            + passwordFile
-                            + " ("
-                            + PASSWORD_FILE
-                            + "): "
-                            + e.getMessage());
-        }
-        throw new IllegalStateException(KEYSTORE + " " + file + " holds no key with a certificate");
-    }
-
-    /** No cause goes with it: the launcher tells the last cause of a start that fails. */
-    private static String firstLine(Path passwordFile) {
-        try (var lines = Files.lines(passwordFile)) {
-            return lines.findFirst().orElse("").strip();
-        } catch (IOException e) {
-            throw new IllegalStateException(
-                    PASSWORD_FILE + " " + passwordFile + " cannot be read: " + e);
-        }
-    }
-
-    private ServerKey told(Path file) {
-        try {
-            certificate.checkValidity();
+            files.get().identity().certificate().checkValidity();
         } catch (CertificateException e) {
-            LOG.warn("Browsers will not trust the certificate in {}: {}", file, e.getMessage());
+            LOG.warn(
+                    "Browsers will not trust the certificate in {} ({}): renew it",
+                    file,
+                    e.getMessage());
         }
-        return this;
+        return new ServerKey(() -> files.get().identity());
     }
 
-    /** SHA-256 of the certificate, as browsers show it: {@code 3A:0F:…}. */
+    /** Uses the node's identity while it has one, and the self-signed one otherwise. */
+    public static ServerKey ofNode(NodeTls tls, TlsFiles selfSigned) {
+        Supplier<TlsFiles.Content> fallback = tls.watch("console-self-signed", selfSigned);
+        return new ServerKey(() -> tls.identity().orElseGet(() -> fallback.get().identity()));
+    }
+
+    /** Creates the context of the port. */
+    public SSLContext context() {
+        return TlsContexts.create(() -> Optional.of(current.get()), List::of);
+    }
+
+    /** Returns the certificate's SHA-256, as browsers show it. */
     public String fingerprint() {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
-            return HexFormat.ofDelimiter(":").withUpperCase().formatHex(hash);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    @Override
-    public String toString() {
-        return "ServerKey " + fingerprint();
+        return CertificateInfo.of("", current.get().chain()).fingerprint();
     }
 }

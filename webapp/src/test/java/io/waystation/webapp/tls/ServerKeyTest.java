@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.tls.TlsIdentity;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,15 +34,20 @@ class ServerKeyTest {
         Path leftover = Files.createDirectory(folder.resolve("console-tls.new"));
         Files.writeString(leftover.resolve("password"), "half");
 
-        ServerKey made =
-                SelfSignedCertificate.in(tls, "n1", List.of("localhost", "127.0.0.1", "::1"));
-        ServerKey kept = SelfSignedCertificate.in(tls, "n2", List.of("elsewhere"));
+        ServerKey key =
+                ServerKey.ofNode(
+                        NodeTls.disabled(),
+                        SelfSignedCertificate.in(
+                                tls, "n1", List.of("localhost", "127.0.0.1", "::1")));
+        TlsIdentity made = key.current().get();
+        TlsIdentity kept =
+                SelfSignedCertificate.in(tls, "n2", List.of("elsewhere")).read("kept").identity();
 
         assertEquals(made.certificate(), kept.certificate());
         assertEquals("CN=n1", made.certificate().getSubjectX500Principal().getName());
         assertEquals(3, made.certificate().getSubjectAlternativeNames().size());
         made.certificate().verify(made.certificate().getPublicKey());
-        assertTrue(made.fingerprint().matches("([0-9A-F]{2}:){31}[0-9A-F]{2}"));
+        assertTrue(key.fingerprint().matches("([0-9A-F]{2}:){31}[0-9A-F]{2}"));
         assertFalse(Files.exists(leftover));
     }
 
@@ -50,10 +59,10 @@ class ServerKeyTest {
     }
 
     @Test
-    void namesTheSettingOfAPasswordFileThatIsNotThere() {
+    void namesAPasswordFileThatIsNotThere() {
         Path password = folder.resolve("none");
 
-        assertTells("console.tls.passwordFile " + password, "own.p12", password);
+        assertTells(password + " is missing", "own.p12", password);
     }
 
     @Test
@@ -77,10 +86,12 @@ class ServerKeyTest {
     }
 
     private void assertTells(String what, String keystore, Path password) {
-        IllegalStateException told =
+        WaystationException told =
                 assertThrows(
-                        IllegalStateException.class,
-                        () -> ServerKey.read(folder.resolve(keystore), password));
+                        WaystationException.class,
+                        () ->
+                                ServerKey.configured(
+                                        NodeTls.disabled(), folder.resolve(keystore), password));
         assertTrue(String.valueOf(told.getMessage()).contains(what), told::getMessage);
     }
 }

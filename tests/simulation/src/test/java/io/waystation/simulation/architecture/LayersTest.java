@@ -137,7 +137,9 @@ class LayersTest {
                             JavaClass.Predicates.resideInAnyPackage(
                                     "io.waystation.webapp..", "io.waystation.drill.."),
                             JavaClass.Predicates.resideInAnyPackage(
-                                    "io.waystation.spi.file", "io.waystation.spi.tls"));
+                                    "io.waystation.spi.file",
+                                    "io.waystation.spi.tls",
+                                    "io.waystation.spi.transport"));
 
     /**
      * The journal has its own file layer for power-cut tests; Java 8 clients cannot use the SPI.
