@@ -150,16 +150,7 @@ final class HttpListener {
     }
 
     private void serve(HttpApi api) throws Exception {
-        api.management()
-                .certificateUntil(
-                        key == null
-                                ? 0
-                                : key.current()
-                                        .get()
-                                        .certificate()
-                                        .getNotAfter()
-                                        .toInstant()
-                                        .toEpochMilli());
+
         ConsoleServer started =
                 ConsoleServer.start(port, api, key, settings.metrics_openToLoopback(), hasConsole);
         if (!keep(started)) {

@@ -25,6 +25,7 @@ import io.waystation.webapp.ui.security.ApiTokensView;
 import io.waystation.webapp.ui.security.AuditView;
 import io.waystation.webapp.ui.security.ClientUsersView;
 import io.waystation.webapp.ui.security.SessionsView;
+import io.waystation.webapp.ui.security.TlsView;
 import io.waystation.webapp.ui.security.UsersView;
 import io.waystation.webapp.ui.setup.LoginView;
 import io.waystation.webapp.ui.setup.SetupView;
@@ -64,6 +65,7 @@ final class Views {
         PluginsView.class,
         UsersView.class,
         ClientUsersView.class,
+        TlsView.class,
         SessionsView.class,
         ApiTokensView.class,
         AccountView.class,

@@ -8,6 +8,7 @@ import io.waystation.jms.link.ConnectionUrl;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Hashtable;
@@ -42,8 +43,8 @@ public final class WaystationInitialContextFactory implements InitialContextFact
     private static final Pattern DECLARATION =
             Pattern.compile("(queue|topic|connection[Ff]actory)\\.(.+)");
 
-    /** A UTF-8 byte order mark, also as {@code Properties.load} reads it into the first key. */
-    private static final Pattern BYTE_ORDER_MARK = Pattern.compile("^(\\x{FEFF}|\\xEF\\xBB\\xBF)");
+    /** Includes the byte order mark and the no-break spaces of text copied from a web page. */
+    private static final Pattern PADDING = Pattern.compile("^[\\s\\h\\x{FEFF}]+|[\\s\\h]+$");
 
     @Override
     public Context getInitialContext(@Nullable Hashtable<?, ?> environment) throws NamingException {
@@ -54,7 +55,7 @@ public final class WaystationInitialContextFactory implements InitialContextFact
             Matcher declaration = DECLARATION.matcher(setting.getKey());
             if (declaration.matches()) {
                 String name = declaration.group(2);
-                Object declared = create(setting.getKey(), setting.getValue().trim(), settings);
+                Object declared = create(setting.getKey(), setting.getValue(), settings);
                 if (bindings.put(name, declared) != null) {
                     throw new ConfigurationException(
                             "The JNDI name " + name + " is declared twice");
@@ -78,15 +79,36 @@ public final class WaystationInitialContextFactory implements InitialContextFact
         Map<String, String> settings = new HashMap<>();
         for (Map.Entry<?, ?> entry : environment.entrySet()) {
             Object value = entry.getValue();
-            settings.put(
-                    BYTE_ORDER_MARK.matcher(entry.getKey().toString()).replaceFirst(""),
-                    value instanceof char[] ? new String((char[]) value) : value.toString());
+            String key = trim(asUtf8(entry.getKey().toString()));
+            String text =
+                    value instanceof char[] ? new String((char[]) value) : asUtf8(value.toString());
+            settings.put(key, key.equals(Context.SECURITY_CREDENTIALS) ? text : trim(text));
         }
         return settings;
     }
 
+    private static String trim(String text) {
+        return PADDING.matcher(text).replaceAll("");
+    }
+
+    /**
+     * JNDI reads its file as ISO 8859-1, but editors save UTF-8. Other text is returned unchanged.
+     */
+    private static String asUtf8(String text) {
+        String decoded =
+                new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+        return new String(decoded.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)
+                        .equals(text)
+                ? decoded
+                : text;
+    }
+
     private static Object create(String key, String value, Map<String, String> settings)
             throws NamingException {
+        if (value.matches("([\"']).*\\1")) {
+            throw new ConfigurationException(
+                    key + ": remove the quotes; they would be part of the value");
+        }
         try {
             if (key.startsWith("queue.")) {
                 return new WaystationQueue(Destinations.queue(value).name());

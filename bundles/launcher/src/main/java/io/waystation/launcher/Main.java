@@ -19,6 +19,7 @@ import io.waystation.launcher.cli.admin.QuarantineCommand;
 import io.waystation.launcher.cli.admin.ReceiveCommand;
 import io.waystation.launcher.cli.admin.RetentionCommand;
 import io.waystation.launcher.cli.admin.SendCommand;
+import io.waystation.launcher.cli.admin.TlsCommand;
 import io.waystation.launcher.cli.admin.TokenCommand;
 import io.waystation.launcher.cli.admin.TopicCommand;
 import io.waystation.launcher.cli.admin.UpgradeCommand;
@@ -84,6 +85,7 @@ import java.util.Objects;
             RetentionCommand.class,
             UpgradeCommand.class,
             ClientUserCommand.class,
+            TlsCommand.class,
             BackupCommand.class,
             QuarantineCommand.class,
             DrCommand.class,

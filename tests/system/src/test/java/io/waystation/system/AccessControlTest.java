@@ -248,6 +248,16 @@ final class AccessControlTest extends ClientTest {
         assertTrue(refused.contains("client user shop is no administrator"), refused);
     }
 
+    @EachVersion
+    void onlyAnAdministratorChangesTheNameServer(ClientVersion version) {
+        String[] put = {"updateKvConfig", "-s", "space", "-k", "key", "-v", "value"};
+
+        String refused = mqadmin(connect(version, Identity.by(shop)), put);
+        assertTrue(refused.contains("require the keys of an administrator"), refused);
+        String done = mqadmin(connect(version, Identity.by(administrator)), put);
+        assertTrue(done.contains("success"), done);
+    }
+
     @Test
     void ourOwnClientSigns() throws IOException {
         ClientOptions options = ClientOptions.of(server().nameServer());

@@ -40,6 +40,7 @@ public final class Texts implements I18NProvider {
                     "settings",
                     "setup",
                     "sites",
+                    "tls",
                     "zones");
 
     private static final Properties ENGLISH = loadAll("");

@@ -121,7 +121,7 @@ public final class Broker implements AutoCloseable {
         String name = "group-" + options.group();
         NodeEnvironment environment = node.environment();
         clock = environment.clock();
-        port = BrokerPort.open(options, node.threads().io(), this::handle);
+        port = BrokerPort.open(options, node.threads().io(), this::handle, node.tls());
         GroupStore opened = null;
         List<SerialExecutor> started = List.of();
         try {
@@ -165,7 +165,7 @@ public final class Broker implements AutoCloseable {
             resends = new SendDeduplicator(engine, storeHost, clock);
             forwarder =
                     new SendForwarder(
-                            options, node.routes(), engine, clock, timers, node.threads().io());
+                            options, node.routes(), engine, clock, timers, node.newClient());
             jms =
                     new JmsService(
                             engine,
@@ -204,7 +204,7 @@ public final class Broker implements AutoCloseable {
                                                             new JmsProcessor(
                                                                     jms,
                                                                     jmsHome,
-                                                                    node.access()))))));
+                                                                    node.access(), options.zone()))))));
             home =
                     options.replicas().isAlone()
                             ? null

@@ -9,6 +9,7 @@ import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingOptions;
 import io.waystation.wire.net.RemotingServer;
 import io.waystation.wire.net.RequestHandler;
+import io.waystation.wire.net.TlsOptions;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,14 +31,15 @@ record BrokerPort(
      *
      * @throws WaystationException ({@code ERROR}) when it is taken
      */
-    static BrokerPort open(BrokerOptions options, IoThreads threads, RequestHandler handler) {
+    static BrokerPort open(
+            BrokerOptions options, IoThreads threads, RequestHandler handler, TlsOptions tls) {
         VipPort.Listener listener =
                 address ->
                         RemotingServer.start(
                                 address,
                                 threads,
                                 handler,
-                                new RemotingOptions().writeHighBytes(WRITE_HIGH_BYTES));
+                                new RemotingOptions().writeHighBytes(WRITE_HIGH_BYTES).tls(tls));
         try {
             return new BrokerPort(
                     listener.start(options.bind()),

@@ -7,7 +7,12 @@ import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.store.GroupStoreProvider;
+import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.transport.NodeTransport;
+import io.waystation.wire.net.RemotingClient;
+import io.waystation.wire.net.RemotingOptions;
+import io.waystation.wire.net.RequestRouter;
+import io.waystation.wire.net.TlsOptions;
 
 /**
  * What all groups of a node share.
@@ -45,5 +50,16 @@ public record NodeServices(
                 environment,
                 threads,
                 SiteSetup.NONE);
+    }
+
+    TlsOptions tls() {
+        NodeTls tls = transport.tls();
+        return TlsOptions.dynamic(tls::isEnabled, tls::isEnforced, tls::context);
+    }
+
+    /** Creates a client for the broker ports of other nodes. */
+    RemotingClient newClient() {
+        return new RemotingClient(
+                threads.io(), new RequestRouter(), new RemotingOptions().tls(tls()));
     }
 }

@@ -50,6 +50,7 @@ public final class ConnectionUrl {
                     "trustStore",
                     "trustStorePassword",
                     "verifyHost",
+                    "zone",
                     ClassAllowList.OPTION);
 
     private final List<String> nameServers = new ArrayList<>();
@@ -82,6 +83,9 @@ public final class ConnectionUrl {
         failoverTimeoutMs =
                 number("failoverTimeoutMs", 120_000, 1, JmsProtocol.OUTCOME_RETENTION_MS);
         allowedClasses = ClassAllowList.parse(options.getOrDefault(ClassAllowList.OPTION, ""));
+        if (!options.getOrDefault("zone", "any").matches("[\\w.-]{1,127}")) {
+            throw new IllegalArgumentException("zone must be a name, as in a node's node.zone");
+        }
         usesTls = flag("tls", options.containsKey("trustStore"));
         verifiesHost = flag("verifyHost", true);
         for (String name : Arrays.asList("trustStore", "trustStorePassword", "verifyHost")) {
@@ -225,6 +229,10 @@ public final class ConnectionUrl {
 
     List<String> nameServers() {
         return Collections.unmodifiableList(nameServers);
+    }
+
+    @Nullable String zone() {
+        return options.get("zone");
     }
 
     int connectTimeoutMs() {

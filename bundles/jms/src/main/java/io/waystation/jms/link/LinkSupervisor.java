@@ -3,7 +3,9 @@ package io.waystation.jms.link;
 import io.waystation.jms.error.BrokerErrors;
 import io.waystation.jms.error.JmsExceptions;
 import io.waystation.wire.Credentials;
+import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.WireException;
+import io.waystation.wire.header.RouteRequestHeader;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -182,8 +184,12 @@ public final class LinkSupervisor {
                             .with(JmsField.CONNECTION, link.id())
                             .with(JmsField.ATTEMPT, ++attempt)
                             .with(JmsField.EPOCH, epoch);
-            JmsFields response =
-                    connector.call(socket, JmsOperation.CONNECT.request(request), master);
+            RemotingCommand connect = JmsOperation.CONNECT.request(request);
+            String zone = url.zone();
+            if (zone != null) {
+                connect.add(RouteRequestHeader.ZONE_NAME, zone);
+            }
+            JmsFields response = connector.call(socket, connect, master);
             hasExpired |= epoch != null && !epoch.equals(response.get(JmsField.EPOCH));
             epoch = response.get(JmsField.EPOCH);
             if (hasExpired) {

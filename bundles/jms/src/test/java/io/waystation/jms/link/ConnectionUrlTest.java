@@ -40,6 +40,7 @@ class ConnectionUrlTest {
         "waystation://a?prefetch=-1, prefetch must be",
         "waystation://a?prefetch=1&prefetch=2, twice",
         "waystation://a?ssl=true, unknown option",
+        "waystation://a?zone=, zone must be",
         "waystation://a?tls=on, true or false",
         "waystation://a?tls=false&trustStore=x, requires tls=true",
         "waystation://a?trustStorePassword=SECRET, requires tls=true",

@@ -4,15 +4,14 @@ import io.waystation.controller.KeyValues;
 import io.waystation.management.alert.Alarm.Cause;
 import io.waystation.management.alert.Alarm.Kind;
 import io.waystation.management.state.KeyValueCache;
+import io.waystation.spi.tls.CertificateInfo;
+import io.waystation.spi.tls.TlsStatus;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Until when the certificate of each node's console is good; all consoles of the cluster know it.
- * Stateless.
- */
+/** The earliest certificate expiry of each node, shared by all consoles. Stateless. */
 public final class Certificates {
 
     private static final String KEY = "certificate.";
@@ -24,10 +23,23 @@ public final class Certificates {
 
     private Certificates() {}
 
+    /** Records the expiry of every node that has reported, with or without a console. */
+    public static void note(KeyValueCache shared, TlsStatus status) {
+        for (TlsStatus.NodeCertificates node : status.nodes()) {
+            note(
+                    shared,
+                    node.node(),
+                    node.certificates().stream()
+                            .mapToLong(CertificateInfo::expiresMs)
+                            .min()
+                            .orElse(0));
+        }
+    }
+
     /**
      * To be called again and again.
      *
-     * @param untilMs ms since 1970; 0: the node's console has none
+     * @param untilMs ms since 1970; 0: the node has none
      */
     public static void note(KeyValueCache shared, String node, long untilMs) {
         Map<String, String> wanted = Map.of(KEY + node, untilMs == 0 ? "" : Long.toString(untilMs));

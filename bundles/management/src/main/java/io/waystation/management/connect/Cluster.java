@@ -1,5 +1,6 @@
 package io.waystation.management.connect;
 
+import io.waystation.spi.tls.NodeTls;
 import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.MessageCount;
@@ -13,6 +14,7 @@ import io.waystation.spi.log.MessageLimits;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.body.SubscriptionGroupConfig;
 import io.waystation.wire.body.TopicConfig;
+import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +40,7 @@ public final class Cluster implements AutoCloseable {
     private static final int CALL_MS_MAX = 5_000;
 
     private final Supplier<String> nameServers;
+    private final NodeTls tls;
     private final Supplier<Optional<Credentials>> keys;
     private final Catalogue<TopicConfig, Topic> topics =
             new Catalogue<>(known -> admin().topicSettings(known), Topic::of);
@@ -55,7 +58,9 @@ public final class Cluster implements AutoCloseable {
      * @param nameServers {@code host:port}, several joined by {@code ;}; empty while there is none
      * @param keys of this node, for brokers that ask for them
      */
-    public Cluster(Supplier<String> nameServers, Supplier<Optional<Credentials>> keys) {
+    public Cluster(
+            Supplier<String> nameServers, Supplier<Optional<Credentials>> keys, NodeTls tls) {
+        this.tls = tls;
         this.nameServers = nameServers;
         this.keys = keys;
     }
@@ -63,6 +68,11 @@ public final class Cluster implements AutoCloseable {
     /** Where clients of this cluster find their name servers; empty while there are none. */
     String nameServers() {
         return nameServers.get();
+    }
+
+    /** Returns the TLS service by which this node connects. */
+    public NodeTls tls() {
+        return tls;
     }
 
     public Admin admin() {
@@ -122,6 +132,9 @@ public final class Cluster implements AutoCloseable {
             made =
                     Waystation.connect(
                             ClientOptions.of(list)
+                                    .tls(
+                                            TlsOptions.dynamic(
+                                                    tls::isEnabled, tls::isEnforced, tls::context))
                                     .credentials(keys)
                                     .callTimeoutMs(CALL_MS_MAX)
                                     .connectTimeoutMs(CALL_MS_MAX)

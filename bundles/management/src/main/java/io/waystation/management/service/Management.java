@@ -58,7 +58,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -116,7 +115,6 @@ public final class Management {
     private final SecretFile localKey;
     private final ResumeToken ticket;
     private final Operator.Parts parts;
-    private volatile OptionalLong certificateUntilMs = OptionalLong.empty();
 
     @Activate
     public Management(
@@ -150,7 +148,7 @@ public final class Management {
         access.clientAudit().attach(shared.audit());
         access.follow(shared.keyValues()::now);
         cluster =
-                new Cluster(() -> nameServers(settings, topology.current(), context), access::own);
+                new Cluster(() -> nameServers(settings, topology.current(), context), access::own, transport.tls());
         settingsBackup =
                 new SettingsBackup(
                         shared.keyValues(),
@@ -228,18 +226,8 @@ public final class Management {
         shared.follow(
                 () -> {
                     endSetUp();
-                    certificateUntilMs.ifPresent(
-                            untilMs -> Certificates.note(shared.keyValues(), nodeId(), untilMs));
+                    Certificates.note(shared.keyValues(), transport.tls().admin().status());
                 });
-    }
-
-    /**
-     * Tells until when browsers take the certificate of this node's console.
-     *
-     * @param untilMs ms since 1970; 0: it has none
-     */
-    public void certificateUntil(long untilMs) {
-        certificateUntilMs = OptionalLong.of(untilMs);
     }
 
     /** Once there is an account, made at whichever node, the code is worth nothing. */

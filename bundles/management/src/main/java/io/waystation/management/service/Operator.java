@@ -1,5 +1,6 @@
 package io.waystation.management.service;
 
+import io.waystation.management.tls.TlsActions;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -144,7 +145,7 @@ public final class Operator {
                         controller,
                         new LocalSettings(parts.container()),
                         parts.self(),
-                        parts.data());
+                        parts.data(), cluster.tls());
         topology = new TopologyAccess(context, controller, parts.nodeCalls(), reader);
         voters = new Voters(context, controller, configuration, known);
         upgrades = new Upgrades(context, parts.upgrade());
@@ -364,7 +365,9 @@ public final class Operator {
         return pluginActions;
     }
 
-    public ApiTokens apiTokens() {
+    public TlsActions tls() { return new TlsActions(context, cluster.tls().admin()); }
+
+public ApiTokens apiTokens() {
         return apiTokens;
     }
 

@@ -11,4 +11,9 @@ package io.waystation.management.setup;
  *     joins none
  */
 public record NodeChoice(
-        String name, String zone, String address, String strategy, String invitation) {}
+        String name, String zone, String address, String strategy, String invitation) {
+    /** Returns whether only this machine can reach the address. */
+    public boolean staysOnLoopback() {
+        return NodePlan.isLocal(address);
+    }
+}

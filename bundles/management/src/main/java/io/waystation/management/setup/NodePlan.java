@@ -88,7 +88,7 @@ record NodePlan(Map<String, String> now) {
                 of(CONSOLE).isEmpty() ? of(BIND) : of(CONSOLE));
     }
 
-    private static boolean isLocal(String address) {
+    static boolean isLocal(String address) {
         return address.equals("localhost") || address.equals("::1") || address.startsWith("127.");
     }
 
@@ -165,6 +165,9 @@ record NodePlan(Map<String, String> now) {
         Map<String, String> settings = new TreeMap<>();
         for (String key : List.of("cluster.name", SECRET, STRATEGY, MIN_IN_SYNC, "zone.networks")) {
             settings.put(key, of(key));
+        }
+        if (List.of("permissive", "enforcing").contains(of("tls.mode"))) {
+            settings.put("tls.mode", of("tls.mode"));
         }
         settings.put("controller.voters", String.join(",", ids));
         // It gets replicas by command; until then it has to know the groups alone.

@@ -11,6 +11,8 @@ import io.waystation.management.cluster.Nodes;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.management.state.SecretFile;
+import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.tls.TlsPolicy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +40,7 @@ public final class NodeSetup {
     private final LocalSettings settings;
     private final Nodes.Self self;
     private final Path data;
+    private final NodeTls tls;
 
     /**
      * @param data of this node
@@ -47,7 +50,9 @@ public final class NodeSetup {
             Controller controller,
             LocalSettings settings,
             Nodes.Self self,
-            Path data) {
+            Path data,
+            NodeTls tls) {
+        this.tls = tls;
         this.context = context;
         this.controller = controller;
         this.settings = settings;
@@ -85,6 +90,15 @@ public final class NodeSetup {
     }
 
     private Map<String, String> changes(NodeChoice wanted) {
+        if (isAlone()
+                && !wanted.invitation().isEmpty()
+                && tls.isEnforced()
+                && !plan().of("tls.mode").equals(TlsPolicy.ENFORCING.label())) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "This node would enforce TLS on the whole cluster: run 'waystation tls mode"
+                            + " disabled' first. It then adopts the cluster's mode.");
+        }
         return plan().changes(wanted, SecretFile::random);
     }
 

@@ -2,10 +2,14 @@ package io.waystation.jmstests.provider;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.jms.WaystationConnectionFactory;
 import io.waystation.jmstests.cluster.TestCluster;
 
 import org.junit.jupiter.api.Tag;
@@ -20,15 +24,20 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
+import javax.jms.JMSException;
+
 /** An application runs with one jar of {@code clients/} and the JMS API, and nothing else. */
 class PackagedJarsTest {
     @TempDir Path directory;
+    private TestCluster cluster = TestCluster.shared();
+    private String options = "";
 
     @ParameterizedTest
     @CsvSource({"javax, 2.0", "jakarta, 3.1"})
@@ -58,6 +67,45 @@ class PackagedJarsTest {
         assumeTrue(javaHome != null || Boolean.parseBoolean(System.getenv("CI")), problem);
         assertNotNull(javaHome, problem);
         assertEquals(expectedOutput("2.0", "1.8"), runApplication("javax", javaHome));
+    }
+
+    @Test
+    @Tag("full")
+    void bothJarsConnectWithTls() throws Exception {
+        try (TestCluster secured =
+                new TestCluster(
+                        new ClusterPlan(
+                                1,
+                                1,
+                                ClusterPlan.SINGLE,
+                                Map.of(
+                                        "node.roles",
+                                        "nameserver,broker",
+                                        "tls.mode",
+                                        "enforcing")))) {
+            cluster = secured;
+            options =
+                    "?tls=true&connectTimeoutMs=60000&trustStore="
+                            + Files.writeString(
+                                    directory.resolve("ca.pem"),
+                                    secured.commandOn("n1", "tls", "ca"));
+            anApplicationNeedsOnlyTheApi("javax", "2.0");
+            anApplicationNeedsOnlyTheApi("jakarta", "3.1");
+            assertRefused("connectTimeoutMs=3000", "may require TLS");
+            assertRefused("connectTimeoutMs=5000&tls=true", "certificate was rejected");
+            assertRefused("trustStore=missing.pem", "Cannot read trusted certificates");
+            theJavaxJarRunsOnJava8();
+        }
+    }
+
+    private void assertRefused(String query, String reason) {
+        String message =
+                assertThrows(
+                                JMSException.class,
+                                new WaystationConnectionFactory(cluster.url() + "?" + query)
+                                        ::createConnection)
+                        .getMessage();
+        assertTrue(message.contains(reason), message);
     }
 
     @ParameterizedTest
@@ -107,7 +155,7 @@ class PackagedJarsTest {
                 directory.resolve("jndi.properties"),
                 List.of(
                         "java.naming.factory.initial=io.waystation.jms.WaystationInitialContextFactory",
-                        "java.naming.provider.url=" + TestCluster.shared().url(),
+                        "java.naming.provider.url=" + cluster.url() + options,
                         "queue.jms/orders=ORDERS." + UUID.randomUUID()));
 
         String classPath =
@@ -128,8 +176,7 @@ class PackagedJarsTest {
                                 "-cp",
                                 classPath,
                                 source.toString()));
-        return TestCluster.shared()
-                .run(
+        return cluster.run(
                         List.of(
                                 javaHome + "/bin/java",
                                 "-XX:TieredStopAtLevel=1",

@@ -52,8 +52,12 @@ public final class PlannedLoad implements AutoCloseable {
     private long longestNs;
 
     public PlannedLoad(String nameServers, String topic) {
+        this(ClientOptions.of(nameServers), topic);
+    }
+
+    public PlannedLoad(ClientOptions options, String topic) {
         this.topic = topic;
-        client = Waystation.connect(ClientOptions.of(nameServers));
+        client = Waystation.connect(options);
         producer = client.producer(ProducerOptions.group("planned").timeoutMs(SEND_MS_MAX));
         thread = Thread.ofPlatform().daemon().name("load").start(this::send);
     }

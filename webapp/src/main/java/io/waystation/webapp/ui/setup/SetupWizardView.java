@@ -44,12 +44,13 @@ public final class SetupWizardView extends ConsoleView {
     private final RadioButtonGroup<String> strategy =
             new RadioButtonGroup<>(getTranslation("brokerGroups.strategy"));
     private final Pre changes = new Pre();
+    private final SecurityProposal security = new SecurityProposal();
     private final List<List<Component>> steps =
             List.of(
                     List.of(name, zone),
                     List.of(address, invitation),
                     List.of(strategy),
-                    List.of(changes));
+                    List.of(changes, security));
 
     private final H3 title = new H3();
     private final Paragraph help = new Paragraph();
@@ -114,6 +115,7 @@ public final class SetupWizardView extends ConsoleView {
                             .map(each -> each.getKey() + " = " + each.getValue())
                             .collect(Collectors.joining("\n")));
             changes.setVisible(!changed.isEmpty());
+            security.update(operator(), seen, choice());
         }
         step = wanted;
         title.setText(getTranslation("guide.step", step + 1, steps.size()));
@@ -130,6 +132,7 @@ public final class SetupWizardView extends ConsoleView {
 
     private void next() {
         if (isWritten()) {
+            security.apply(operator());
             operator().setup().apply(choice());
             RestartScreen.begin(this, "/welcome");
         } else if (step == steps.size() - 1) {

@@ -7,6 +7,7 @@ import com.vaadin.flow.router.Route;
 
 import io.waystation.management.messaging.MessageDraft;
 import io.waystation.management.messaging.Messages;
+import io.waystation.spi.tls.TlsPolicy;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.resilience.ResiliencePanel;
@@ -28,6 +29,13 @@ public final class WelcomeView extends ConsoleView {
     private final Pre producer = new Pre();
     private final Pre consumer = new Pre();
     private final Paragraph sent = new Paragraph();
+    private final Paragraph tls =
+            new Paragraph(
+                    getTranslation(
+                            "tls.welcome",
+                            "-Dtls.enable=true -Dtls.test.mode.enable=false"
+                                    + " -Dtls.client.authServer=true"
+                                    + " -Dtls.client.trustCertPath=ca.pem"));
     private final Paragraph refused = new Paragraph();
 
     public WelcomeView() {
@@ -46,6 +54,7 @@ public final class WelcomeView extends ConsoleView {
                                         "messages.sent", operator().messages().send(HELLO))));
         add(
                 refused,
+                tls,
                 new ResiliencePanel(this, REPAIRABLE_NODES),
                 new Paragraph(getTranslation("welcome.help")),
                 new H3(getTranslation("welcome.send")),
@@ -60,6 +69,7 @@ public final class WelcomeView extends ConsoleView {
         String why = operator().setup().refusal();
         refused.setText(getTranslation("guide.refused", why));
         refused.setVisible(!why.isEmpty());
+        tls.setVisible(operator().tls().status().mode().equals(TlsPolicy.ENFORCING.label()));
         String nameServers = operator().status().nameServers();
         producer.setText(
                 """

@@ -62,6 +62,10 @@ public final class ClientConnection {
                 .number(lostAtMs);
     }
 
+    boolean isRemote() {
+        return link != null && link.isRemote();
+    }
+
     /** Returns whether this master saw the connection's socket close. */
     boolean isDisconnected() {
         return link != null && !link.isOpen();

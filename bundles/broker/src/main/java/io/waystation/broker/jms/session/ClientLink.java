@@ -13,6 +13,11 @@ public interface ClientLink {
     /** Returns false from the moment {@link #close} is called or the socket is lost. */
     boolean isOpen();
 
+    /** Returns whether the client has declared a zone other than this broker's. */
+    default boolean isRemote() {
+        return false;
+    }
+
     /** Closes the socket, so that the client reconnects and repeats its unanswered requests. */
     void close();
 }

@@ -19,8 +19,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Assigns available messages to consumers with credit, round robin. A delivery is pushed only after
- * it is committed, so a new master knows every message that an application may have seen.
+ * Assigns available messages to consumers with credit, round robin. Consumers in other zones get
+ * what the rest cannot take. A delivery is pushed only after it is committed, so a new master knows
+ * every message that an application may have seen.
  */
 public final class Dispatcher {
     private static final int CONNECTION_UNSENT_BYTES_MAX = 2 << 20;
@@ -66,8 +67,12 @@ public final class Dispatcher {
     /** Does one slice of dispatching, and requests another turn if work remains. */
     public void dispatch() {
         WorkBudget budget = new WorkBudget();
-        while (store.queues().hasReady() && !budget.isSpent()) {
-            serve(store.queues().nextReady(), budget);
+        // A separate budget, so that busy local consumers cannot starve a remote one's selector.
+        WorkBudget remoteBudget = new WorkBudget();
+        while (store.queues().hasReady() && !budget.isSpent() && !remoteBudget.isSpent()) {
+            Subscription subscription = store.queues().nextReady();
+            serve(subscription, false, budget);
+            serve(subscription, true, remoteBudget);
         }
         pushes.forEach(this::pushAfterCommit);
         pushes.clear();
@@ -78,12 +83,13 @@ public final class Dispatcher {
         }
     }
 
-    private void serve(Subscription subscription, WorkBudget budget) {
+    private void serve(Subscription subscription, boolean isRemote, WorkBudget budget) {
         Set<QueueConsumer> consumers = waiting.get(subscription);
         if (consumers == null) {
             return;
         }
         Deque<QueueConsumer> round = new ArrayDeque<>(consumers);
+        round.removeIf(consumer -> consumer.connection.isRemote() != isRemote);
         boolean hasProgressed = false;
         while (!round.isEmpty() && !budget.isSpent()) {
             QueueConsumer consumer = round.removeFirst();

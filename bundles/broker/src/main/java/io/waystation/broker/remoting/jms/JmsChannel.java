@@ -12,6 +12,7 @@ final class JmsChannel implements ClientLink {
 
     private final RemotingChannel channel;
     private volatile boolean isClosed;
+    private volatile boolean isRemote;
     private long unansweredBytes;
     private boolean isPaused;
 
@@ -52,6 +53,15 @@ final class JmsChannel implements ClientLink {
     @Override
     public boolean isWritable() {
         return channel.flow().hasRoom();
+    }
+
+    void setRemote(boolean isRemote) {
+        this.isRemote = isRemote;
+    }
+
+    @Override
+    public boolean isRemote() {
+        return isRemote;
     }
 
     @Override

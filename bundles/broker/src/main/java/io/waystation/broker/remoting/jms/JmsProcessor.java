@@ -6,10 +6,12 @@ import io.waystation.broker.jms.session.JmsRequest;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.access.ClientRights;
+import io.waystation.spi.route.ClientZones;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
+import io.waystation.wire.header.RouteRequestHeader;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
@@ -26,9 +28,12 @@ public final class JmsProcessor {
     private final JmsService service;
     private final JmsHome home;
     private final ClientAccess access;
+    private final String zone;
     private final AtomicLong unansweredBytes = new AtomicLong();
 
-    public JmsProcessor(JmsService service, JmsHome home, ClientAccess access) {
+    /** Creates the processor of a replica in the given zone. */
+    public JmsProcessor(JmsService service, JmsHome home, ClientAccess access, String zone) {
+        this.zone = ClientZones.canonical(zone);
         this.service = service;
         this.home = home;
         this.access = access;
@@ -40,6 +45,10 @@ public final class JmsProcessor {
                     "The request exceeds " + JmsProtocol.REQUEST_BYTES_MAX + " bytes");
         }
         JmsChannel link = JmsChannel.of(channel);
+        if (operation == JmsOperation.CONNECT) {
+            String declared = request.optionalText(RouteRequestHeader.ZONE_NAME);
+            link.setRemote(declared != null && !ClientZones.canonical(declared).equals(zone));
+        }
         String refusal =
                 unansweredBytes.get() > UNANSWERED_BYTES_MAX
                         ? "Too many JMS requests are waiting for the log"

@@ -3,11 +3,8 @@ package io.waystation.broker.remoting.produce;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.net.Addresses;
-import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RemotingClient;
-import io.waystation.wire.net.RemotingOptions;
-import io.waystation.wire.net.RequestRouter;
 
 import java.util.concurrent.CompletableFuture;
 
@@ -26,8 +23,9 @@ final class MasterConnection implements AutoCloseable {
     private CompletableFuture<RemotingChannel> opened =
             CompletableFuture.failedFuture(new IllegalStateException("not opened"));
 
-    MasterConnection(IoThreads threads) {
-        client = new RemotingClient(threads, new RequestRouter(), new RemotingOptions());
+    /** Takes ownership of the client. */
+    MasterConnection(RemotingClient client) {
+        this.client = client;
     }
 
     /**

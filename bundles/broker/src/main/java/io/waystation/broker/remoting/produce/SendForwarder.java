@@ -14,8 +14,8 @@ import io.waystation.wire.ResponseCode;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.header.SendResponseHeader;
 import io.waystation.wire.net.CallException;
-import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingChannel;
+import io.waystation.wire.net.RemotingClient;
 
 import org.jspecify.annotations.Nullable;
 
@@ -79,13 +79,13 @@ public final class SendForwarder implements AutoCloseable {
             GroupEngine engine,
             NodeClock clock,
             SerialExecutor timers,
-            IoThreads threads) {
+            RemotingClient client) {
         this.options = options;
         this.routes = routes;
         this.engine = engine;
         this.clock = clock;
         this.timers = timers;
-        connection = new MasterConnection(threads);
+        connection = new MasterConnection(client);
     }
 
     /**

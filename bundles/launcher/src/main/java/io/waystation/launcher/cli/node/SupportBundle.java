@@ -38,7 +38,7 @@ final class SupportBundle {
     private static final List<String> FILES =
             List.of("etc/jvm.options", "log/waystation.log", "log/output.log");
     private static final List<String> ROUTES =
-            List.of("status", "nodes", "broker-groups", "alarms", "plugins");
+            List.of("status", "nodes", "broker-groups", "alarms", "plugins", "tls");
 
     /** The rest of a line after a name such as cluster.secret or keyStorePassword. */
     private static final Pattern ASSIGNED_SECRET =

@@ -1,0 +1,47 @@
+package io.waystation.jms;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.ByteArrayInputStream;
+import java.util.Properties;
+
+import javax.jms.Queue;
+import javax.naming.ConfigurationException;
+import javax.naming.Context;
+
+@SuppressWarnings("BanJNDI") // The context is in memory.
+class JndiPropertiesTest {
+    @ParameterizedTest
+    @CsvSource({
+        "UTF-8, 订单, 订单",
+        "UTF-8, voilà, voilà",
+        "ISO-8859-1, voilà, voilà",
+        "ISO-8859-1, \\u8ba2, 订"
+    })
+    void readsNamesInEitherEncoding(String charset, String written, String expected)
+            throws Exception {
+        Context context = load("queue." + written + "\u00a0=\u00a0" + written + " \r\n", charset);
+
+        assertEquals(expected, ((Queue) context.lookup(expected)).getQueueName());
+    }
+
+    @Test
+    void refusesAQuotedName() {
+        assertTrue(
+                assertThrows(ConfigurationException.class, () -> load("queue.in = \"IN\"", "UTF-8"))
+                        .getMessage()
+                        .contains("queue.in: remove the quotes"));
+    }
+
+    private static Context load(String text, String charset) throws Exception {
+        Properties properties = new Properties();
+        properties.load(new ByteArrayInputStream(text.getBytes(charset)));
+        return new WaystationInitialContextFactory().getInitialContext(properties);
+    }
+}

@@ -1,0 +1,100 @@
+package io.waystation.management.tls;
+
+import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
+import io.waystation.management.Role;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.tls.CertificateInfo;
+import io.waystation.spi.tls.TlsAdmin;
+import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.spi.tls.TlsPolicy;
+import io.waystation.spi.tls.TlsStatus;
+
+import java.util.List;
+
+/**
+ * Shows and changes TLS on behalf of one operator. Thread-safe; changes block for a few seconds.
+ */
+public final class TlsActions {
+    public static final Action SEE_TLS = Action.of("SEE_TLS", Role.VIEWER);
+
+    // The node's own user can read and replace the files behind both anyway.
+    public static final Action SET_TLS_MODE =
+            Action.of("SET_TLS_MODE", Role.ADMINISTRATOR).allowedForLocalUser();
+    public static final Action ROTATE_CA =
+            Action.of("ROTATE_CA", Role.ADMINISTRATOR).allowedForLocalUser();
+
+    private final ActionContext context;
+    private final TlsAdmin admin;
+
+    public TlsActions(ActionContext context, TlsAdmin admin) {
+        this.context = context;
+        this.admin = admin;
+    }
+
+    @Endpoint(
+            route = "GET /tls",
+            action = "SEE_TLS",
+            summary = "Returns the TLS mode, the certificates and what clients should trust")
+    public TlsStatus status() {
+        return context.read(SEE_TLS, admin::status);
+    }
+
+    @Endpoint(
+            route = "PUT /tls/mode",
+            action = "SET_TLS_MODE",
+            summary = "Sets the cluster's TLS mode: disabled, permissive or enforcing")
+    public TlsStatus setMode(String mode) {
+        return change(
+                SET_TLS_MODE,
+                new Change("TLS mode", admin.status().mode(), mode),
+                () -> admin.setMode(TlsPolicy.parse(mode)));
+    }
+
+    @Endpoint(
+            route = "POST /tls/prepare-ca",
+            action = "ROTATE_CA",
+            summary =
+                    "Publishes the next cluster CA: a generated one, or the key and chain in 'pem'")
+    public TlsStatus prepareAuthority(@Default("") String pem) {
+        return change(
+                ROTATE_CA,
+                new Change("next CA", "", pem.isBlank() ? "generated" : "imported"),
+                () -> admin.prepareAuthority(pem.isBlank() ? null : TlsIdentity.parse(pem)));
+    }
+
+    @Endpoint(
+            route = "POST /tls/activate-ca",
+            action = "ROTATE_CA",
+            summary = "Replaces the cluster CA with the prepared one")
+    public TlsStatus activateAuthority() {
+        List<String> names =
+                admin.status().authorities().stream().map(CertificateInfo::subject).toList();
+        Change change =
+                names.isEmpty()
+                        ? new Change("CA", "", "")
+                        : new Change("CA", names.getFirst(), names.getLast());
+        return change(ROTATE_CA, change, admin::activateAuthority);
+    }
+
+    private TlsStatus change(Action action, Change change, Runnable work) {
+        return context.apply(
+                action,
+                change,
+                () -> {
+                    try {
+                        work.run();
+                    } catch (WaystationException e) {
+                        throw new ManagementException(
+                                ManagementException.Reason.INVALID,
+                                String.valueOf(e.getMessage()),
+                                e);
+                    }
+                    return admin.status();
+                });
+    }
+}

@@ -1,0 +1,69 @@
+package io.waystation.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.system.server.CommandLine;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Enables TLS and rotates the CA in a browser. */
+@Tag("full")
+final class TlsConsoleTest {
+    @Test
+    @CarriesOut(
+            view = "TLS",
+            value = {"SEE_TLS", "SET_TLS_MODE", "ROTATE_CA"})
+    void enablesTlsRotatesTheAuthorityAndAcceptsTheWizardsProposal() {
+        Browser.assumeInstalled();
+        try (ConsoleNode node = ConsoleNode.start();
+                Browser browser = Browser.open(node.url(), "en-US")) {
+            ConsoleNode.setUp(browser, node.home());
+            browser.go("/tls");
+            browser.seeText("#tls-summary", "Disabled");
+            browser.click("#tls-mode");
+            browser.click("#mode vaadin-radio-button:nth-of-type(2)");
+            browser.click("#submit");
+            browser.seeText("#tls-summary", "Permissive");
+            String first = browser.download("#download-ca");
+
+            browser.click("#prepare-ca");
+            browser.click("#submit");
+            browser.seeText("#certificates", "next-ca");
+            browser.picture("tls");
+            String both = browser.download("#download-ca");
+            browser.click("#activate-ca");
+            browser.click("#confirm");
+            browser.seeTextGone("#certificates", "next-ca");
+            assertEquals(both, first + CommandLine.tell(node.home(), "tls", "ca").out());
+
+            acceptProposal(browser, node);
+        }
+    }
+
+    private static void acceptProposal(Browser browser, ConsoleNode node) {
+        browser.go("/guide");
+        browser.click("#next");
+        // Still this machine, but in a spelling that the wizard takes for another host.
+        browser.type("#node-address", "LOCALHOST");
+        browser.click("#next");
+        browser.seeText("#step", "Step 3 of 4");
+        browser.click("#next");
+        browser.seeText("#first-keys", "accessKey: application");
+        browser.picture("tls-proposal");
+        browser.click("#next");
+        browser.seePath("/welcome");
+        browser.seeText("body", "This node requires TLS");
+
+        String refusal =
+                CommandLine.runHere(
+                                "group",
+                                "list",
+                                "--timeout=60",
+                                "--nameserver=" + node.nameServer(),
+                                "--ca=" + node.home().resolve("data/tls/ca.pem"))
+                        .err();
+        assertTrue(refusal.contains("no access key"), refusal);
+    }
+}

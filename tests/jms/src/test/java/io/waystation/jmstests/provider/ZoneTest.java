@@ -1,0 +1,53 @@
+package io.waystation.jmstests.provider;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.waystation.jmstests.JmsFixture;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.concurrent.FutureTask;
+
+import javax.jms.Connection;
+import javax.jms.JMSException;
+import javax.jms.MessageConsumer;
+
+/** Consumers in the master's zone, which is "default" here, are served first. */
+class ZoneTest extends JmsFixture {
+    @Test
+    void theLocalConsumerOvertakesOneThatHasWaitedLonger() throws Exception {
+        FutureTask<String> remote = receive("west", null);
+        FutureTask<String> local = receive("DEFAULT", null);
+
+        send(queue, "a", "b");
+
+        assertEquals("a", local.get());
+        assertEquals("b", remote.get());
+    }
+
+    @Test
+    void anotherZoneReceivesWhatLocalSelectorsLeave() throws Exception {
+        FutureTask<String> remote = receive("west", null);
+        FutureTask<String> local = receive("default", "JMSPriority = 9");
+
+        send(queue, "a");
+
+        assertEquals("a", remote.get());
+        assertFalse(local.isDone());
+    }
+
+    /** Returns once the broker knows that the consumer waits for one message. */
+    private FutureTask<String> receive(String zone, String selector) throws JMSException {
+        Connection zoned = connect(factoryWith("prefetch=1&zone=" + zone));
+        MessageConsumer consumer = zoned.createSession().createConsumer(queue, selector);
+        FutureTask<String> result = new FutureTask<>(() -> text(next(consumer)));
+        Thread receiver = Thread.ofPlatform().daemon().start(result);
+        do {
+            assertBlocked(result);
+        } while (receiver.getState() != Thread.State.TIMED_WAITING);
+        // A connection's requests are executed in order.
+        zoned.createSession().createTemporaryQueue();
+        return result;
+    }
+}

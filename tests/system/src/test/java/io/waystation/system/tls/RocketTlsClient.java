@@ -1,0 +1,58 @@
+package io.waystation.system.tls;
+
+import io.waystation.system.client.ClientVersion;
+import io.waystation.system.client.Outgoing;
+import io.waystation.system.client.PullConsumer;
+import io.waystation.system.client.RocketClient;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/** Sends and pulls a message in a process of its own: RocketMQ's TLS properties are JVM-wide. */
+final class RocketTlsClient {
+    private RocketTlsClient() {}
+
+    /** Runs the client with the properties that docs/tls.md gives, and returns its output. */
+    static String run(ClientVersion version, String nameServer, Path authorities) throws Exception {
+        Process process =
+                new ProcessBuilder(
+                                System.getProperty("java.home") + "/bin/java",
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                "-Duser.home=" + authorities.getParent(),
+                                "-Dtls.enable=true",
+                                "-Dtls.test.mode.enable=false",
+                                "-Dtls.client.authServer=true",
+                                "-Dtls.client.trustCertPath=" + authorities,
+                                RocketTlsClient.class.getName(),
+                                version.name(),
+                                nameServer)
+                        .redirectErrorStream(true)
+                        .start();
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    public static void main(String[] arguments) {
+        String topic = "T" + UUID.randomUUID();
+        try {
+            RocketClient client = ClientVersion.valueOf(arguments[0]).connect(arguments[1]);
+            client.producer("P").send(Outgoing.of(topic, "encrypted"));
+            PullConsumer consumer = client.pullConsumer("C");
+            System.out.println(
+                    "received "
+                            + consumer.queues(topic).stream()
+                                    .mapToInt(
+                                            queue ->
+                                                    consumer.pull(queue, "*", 0, 10)
+                                                            .messages()
+                                                            .size())
+                                    .sum());
+        } catch (RuntimeException e) {
+            System.out.println("failed: " + e);
+        } finally {
+            Runtime.getRuntime().halt(0);
+        }
+    }
+}

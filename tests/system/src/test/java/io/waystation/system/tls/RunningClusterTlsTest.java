@@ -1,0 +1,142 @@
+package io.waystation.system.tls;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.drill.api.ApiClient;
+import io.waystation.spi.tls.CertificateIssuer;
+import io.waystation.spi.tls.Pem;
+import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.system.drill.PlannedLoad;
+import io.waystation.system.drill.ThreeNodes;
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.system.wire.RawConnection;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Follows docs/tls.md on three running nodes, while a producer sends. */
+@Tag("full")
+class RunningClusterTlsTest {
+    private static final String PASSWORD = "correct horse 7";
+    private final ThreeNodes nodes =
+            new ThreeNodes(
+                    "sync", Map.of("node.roles", "nameserver,broker", "console.tls", "true"));
+    private final Path data = nodes.home("n1").resolve("data");
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+    }
+
+    @Test
+    void noSendFailsWhileTlsIsEnabledAndTheCompanyCaTakesOver(@TempDir Path directory)
+            throws Exception {
+        nodes.start();
+        createAdministrator();
+        nodes.ask("n1", "topic", "create", "orders");
+        TlsIdentity company = new CertificateIssuer(directory).authority("Company CA", 20);
+        Path imported = Files.write(directory.resolve("ca.p12"), company.pkcs12("ca", ""));
+        String nameServers = nodes.cluster().nameServers();
+        try (PlannedLoad load =
+                        new PlannedLoad(
+                                ClientOptions.of(nameServers).tls(nodes.cluster().clientTls()),
+                                "orders");
+                RawConnection plaintext = RawConnection.open(nameServers.split(";", 2)[0])) {
+            load.awaitMore();
+            administer("mode", "permissive");
+            awaitAllNodes("mode", "permissive");
+            assertEquals(0, plaintext.call(106, Map.of(), "").code());
+
+            administer("mode", "enforcing");
+            assertThrows(UncheckedIOException.class, () -> plaintext.call(106, Map.of(), ""));
+            awaitAllNodes("mode", "enforcing");
+            load.awaitMore();
+
+            administer("prepare-ca", "--import=" + imported);
+            administer("activate-ca");
+            awaitAllNodes("issuer", "CN=Company CA");
+            assertEquals(Pem.of(company.chain()), nodes.tell("n1", "tls", "ca").out());
+            try (ApiClient api = localApi()) {
+                nodes.await(
+                        "an expiry alarm for each node",
+                        () ->
+                                Collections.frequency(
+                                                api.get("/alarms").findValuesAsText("kind"),
+                                                "CERTIFICATE_ENDS")
+                                        == 3);
+            }
+
+            nodes.cluster().awaitInSync(ThreeNodes.LIMIT);
+            nodes.cluster().kill(nodes.master());
+            load.awaitMore();
+            load.check();
+        }
+    }
+
+    private void awaitAllNodes(String field, String value) throws Exception {
+        try (ApiClient api = localApi()) {
+            nodes.await(
+                    value,
+                    () ->
+                            Collections.frequency(
+                                            api.get("/tls").path("nodes").findValuesAsText(field),
+                                            value)
+                                    == 3);
+        }
+    }
+
+    private ApiClient localApi() throws IOException {
+        return ApiClient.local(Files.readString(data.resolve("api-url")), data, ThreeNodes.LIMIT);
+    }
+
+    private void createAdministrator() throws IOException {
+        try (ApiClient api = localApi()) {
+            api.post(
+                    "/set-up",
+                    Map.of(
+                            "code",
+                            Files.readString(data.resolve("setup-code")),
+                            "name",
+                            "admin",
+                            "password",
+                            PASSWORD));
+        }
+    }
+
+    private void administer(String... arguments) throws Exception {
+        Path authorities =
+                Stream.of("tls/ca.pem", "console-tls/certificate.pem")
+                        .map(data::resolve)
+                        .filter(Files::exists)
+                        .findFirst()
+                        .orElseThrow();
+        List<String> command = new ArrayList<>(List.of(arguments));
+        command.addFirst("tls");
+        command.addAll(
+                List.of(
+                        "--user=admin",
+                        "--console=" + Files.readString(data.resolve("api-url")),
+                        "--console-ca=" + authorities));
+        Outcome outcome =
+                CommandLine.run(
+                        Map.of("WAYSTATION_PASSWORD", PASSWORD),
+                        "",
+                        command.toArray(String[]::new));
+        assertEquals(0, outcome.code(), outcome::err);
+    }
+}

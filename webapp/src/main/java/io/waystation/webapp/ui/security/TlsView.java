@@ -1,0 +1,144 @@
+package io.waystation.webapp.ui.security;
+
+import com.vaadin.flow.component.button.Button;
+import com.vaadin.flow.component.html.Anchor;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.icon.VaadinIcon;
+import com.vaadin.flow.component.radiobutton.RadioButtonGroup;
+import com.vaadin.flow.component.textfield.TextArea;
+import com.vaadin.flow.router.Route;
+import com.vaadin.flow.server.streams.DownloadHandler;
+import com.vaadin.flow.server.streams.DownloadResponse;
+
+import io.waystation.management.service.Operator;
+import io.waystation.management.tls.TlsActions;
+import io.waystation.spi.tls.CertificateInfo;
+import io.waystation.spi.tls.TlsPolicy;
+import io.waystation.spi.tls.TlsStatus;
+import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.LiveView;
+import io.waystation.webapp.ui.MainLayout;
+import io.waystation.webapp.ui.MenuEntry;
+
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The TLS mode, the cluster CA and the certificates of all nodes. */
+@Route(value = "tls", layout = MainLayout.class)
+@MenuEntry(
+        section = MenuEntry.Section.SECURITY,
+        order = 35,
+        icon = VaadinIcon.LOCK,
+        title = "tls.title")
+public final class TlsView extends LiveView<TlsStatus> {
+    private static final long serialVersionUID = 1;
+
+    private record Row(String node, String mode, CertificateInfo certificate) {}
+
+    private final Paragraph summary = new Paragraph();
+    private final Paragraph problems = new Paragraph();
+    private final DataGrid<Row> grid = new DataGrid<>();
+    private final Anchor download;
+    private final Button prepare;
+    private final Button activate;
+    private volatile TlsStatus shown = new TlsStatus("", List.of(), List.of(), List.of(), "");
+
+    public TlsView() {
+        super("tls.title");
+        summary.setId("tls-summary");
+        configureGrid();
+        action(TlsActions.SET_TLS_MODE, "tls-mode", this::changeMode);
+        prepare = action(TlsActions.ROTATE_CA, "prepare-ca", this::prepare);
+        activate = action(TlsActions.ROTATE_CA, "activate-ca", this::activate);
+        download =
+                new Anchor(
+                        DownloadHandler.fromInputStream(event -> authorities()),
+                        getTranslation("tls.download"));
+        download.setId("download-ca");
+        add(summary, problems, download, grid);
+    }
+
+    private void configureGrid() {
+        grid.setId("certificates");
+        grid.text("tls.node", Row::node);
+        grid.text("tls.mode", Row::mode);
+        grid.text("tls.use", row -> row.certificate().use());
+        grid.text("tls.subject", row -> row.certificate().subject());
+        grid.text("tls.hosts", row -> String.join(", ", row.certificate().hosts()));
+        grid.time("tls.expires", row -> row.certificate().expiresMs());
+        grid.text("tls.fingerprint", row -> row.certificate().fingerprint());
+        grid.whenEmpty("tls.empty");
+        widen(grid);
+    }
+
+    @Override
+    public TlsStatus look(Operator operator) {
+        return operator.tls().status();
+    }
+
+    @Override
+    public void show(TlsStatus status) {
+        if (status.equals(shown)) {
+            return;
+        }
+        shown = status;
+        boolean isEnabled = TlsPolicy.parse(status.mode()) != TlsPolicy.DISABLED;
+        List<Row> rows = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        status.authorities().forEach(authority -> rows.add(new Row("", "", authority)));
+        for (TlsStatus.NodeCertificates node : status.nodes()) {
+            node.certificates().forEach(each -> rows.add(new Row(node.node(), node.mode(), each)));
+            if (!node.problem().isEmpty()) {
+                warnings.add(node.node() + ": " + node.problem());
+            }
+        }
+        if (isEnabled && !status.unreported().isEmpty()) {
+            warnings.add(getTranslation("tls.unreported", String.join(", ", status.unreported())));
+        }
+        summary.setText(getTranslation("tls.mode." + status.mode()));
+        problems.setText(String.join("; ", warnings));
+        problems.setVisible(!warnings.isEmpty());
+        download.setVisible(!status.trustPem().isEmpty());
+        prepare.setEnabled(isEnabled);
+        activate.setEnabled(isEnabled && status.authorities().size() > 1);
+        grid.setItems(rows);
+    }
+
+    private DownloadResponse authorities() {
+        byte[] pem = shown.trustPem().getBytes(StandardCharsets.US_ASCII);
+        return new DownloadResponse(
+                new ByteArrayInputStream(pem), "ca.pem", "application/x-pem-file", pem.length);
+    }
+
+    private void changeMode() {
+        RadioButtonGroup<String> mode = new RadioButtonGroup<>();
+        mode.setId("mode");
+        mode.setItems(Stream.of(TlsPolicy.values()).map(TlsPolicy::label).toList());
+        mode.setItemLabelGenerator(each -> getTranslation("tls.mode." + each));
+        mode.addThemeName("vertical");
+        mode.setValue(shown.mode());
+        new Form(this, getTranslation("button.tls-mode"))
+                .with(mode, new Paragraph(getTranslation("tls.modeHelp")))
+                .open("button.save", () -> show(operator().tls().setMode(mode.getValue())));
+    }
+
+    private void prepare() {
+        TextArea pem = new TextArea(getTranslation("tls.import"));
+        pem.setId("pem");
+        pem.setMaxRows(8);
+        new Form(this, getTranslation("button.prepare-ca"))
+                .with(new Paragraph(getTranslation("tls.prepareHelp")), pem)
+                .open("button.save", () -> show(operator().tls().prepareAuthority(pem.getValue())));
+    }
+
+    private void activate() {
+        confirm(
+                getTranslation("tls.activate"),
+                getTranslation("tls.activateHelp"),
+                () -> show(operator().tls().activateAuthority()));
+    }
+}

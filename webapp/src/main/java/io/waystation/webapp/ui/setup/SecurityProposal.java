@@ -1,0 +1,74 @@
+package io.waystation.webapp.ui.setup;
+
+import com.vaadin.flow.component.checkbox.Checkbox;
+import com.vaadin.flow.component.html.Pre;
+import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+
+import io.waystation.management.acl.ClientUser;
+import io.waystation.management.acl.ClientUsers;
+import io.waystation.management.service.Operator;
+import io.waystation.management.setup.NodeChoice;
+import io.waystation.management.tls.TlsActions;
+import io.waystation.spi.tls.TlsPolicy;
+
+import java.util.Map;
+import java.util.UUID;
+
+/** Proposes TLS and access control when the wizard opens a node to the network. */
+final class SecurityProposal extends VerticalLayout {
+    private static final long serialVersionUID = 1;
+    private static final ClientUser FIRST_USER =
+            new ClientUser("application", false, Map.of("*", "PUB|SUB"), Map.of("*", "SUB"));
+
+    private final Checkbox tls = new Checkbox(getTranslation("tls.propose"), true);
+    private final Checkbox accessControl = new Checkbox(getTranslation("tls.proposeAccess"), true);
+    private final String secretKey = UUID.randomUUID().toString();
+    private final Pre keys =
+            new Pre("accessKey: " + FIRST_USER.accessKey() + "\nsecretKey: " + secretKey);
+    private boolean needsUser;
+
+    SecurityProposal() {
+        setPadding(false);
+        setVisible(false);
+        tls.setId("propose-tls");
+        tls.setHelperText(getTranslation("tls.proposeHelp"));
+        accessControl.setId("propose-access-control");
+        accessControl.addValueChangeListener(event -> showKeys());
+        keys.setId("first-keys");
+        add(tls, accessControl, keys);
+    }
+
+    /** A joining node takes both settings from its cluster, so it gets no proposal. */
+    void update(Operator operator, NodeChoice before, NodeChoice wanted) {
+        setVisible(
+                before.staysOnLoopback()
+                        && !wanted.staysOnLoopback()
+                        && wanted.invitation().isEmpty()
+                        && operator.may(TlsActions.SET_TLS_MODE)
+                        && operator.may(ClientUsers.SWITCH_ACCESS_CONTROL));
+        needsUser = isVisible() && operator.clientUsers().list().isEmpty();
+        showKeys();
+    }
+
+    private void showKeys() {
+        keys.setVisible(needsUser && accessControl.getValue());
+        accessControl.setHelperText(keys.isVisible() ? getTranslation("tls.proposeKeys") : "");
+    }
+
+    /**
+     * Call before the settings are written, so that a failure never leaves an open node
+     * unprotected.
+     */
+    void apply(Operator operator) {
+        if (isVisible() && tls.getValue()) {
+            operator.tls().setMode(TlsPolicy.ENFORCING.label());
+        }
+        if (isVisible() && accessControl.getValue()) {
+            if (needsUser) {
+                operator.clientUsers().add(FIRST_USER, secretKey);
+                needsUser = false;
+            }
+            operator.clientUsers().switchAccessControl(true);
+        }
+    }
+}
