@@ -204,7 +204,8 @@ public final class Broker implements AutoCloseable {
                                                             new JmsProcessor(
                                                                     jms,
                                                                     jmsHome,
-                                                                    node.access(), options.zone()))))));
+                                                                    node.access(),
+                                                                    options.zone()))))));
             home =
                     options.replicas().isAlone()
                             ? null

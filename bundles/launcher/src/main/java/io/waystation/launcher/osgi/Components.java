@@ -1,5 +1,7 @@
 package io.waystation.launcher.osgi;
 
+import io.waystation.launcher.host.FileErrors;
+
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
@@ -7,6 +9,7 @@ import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.ReferenceDTO;
 
+import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -111,6 +114,9 @@ public final class Components {
                         .map(line -> line.substring(CAUSED_BY.length()))
                         .orElseGet(() -> stackTrace.lines().findFirst().orElse("unknown error"));
         int colon = last.indexOf(": ");
+        if (last.startsWith(AccessDeniedException.class.getName() + ": ")) {
+            return FileErrors.describe(new AccessDeniedException(last.substring(colon + 2)));
+        }
         return colon < 0 ? last : last.substring(colon + 2) + " (" + last.substring(0, colon) + ")";
     }
 }

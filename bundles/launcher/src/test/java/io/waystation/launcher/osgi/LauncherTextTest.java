@@ -27,6 +27,16 @@ import java.util.Optional;
 class LauncherTextTest {
 
     @Test
+    void anUnwritableDirectoryComesWithItsRemedy() {
+        assertTrue(
+                Components.reason(
+                                "failed\n"
+                                        + "Caused by: java.nio.file.AccessDeniedException:"
+                                        + " /data/groups")
+                        .startsWith("/data/groups: permission denied; give the user"));
+    }
+
+    @Test
     void theReadyLineHasItsRolesInAFixedOrderAndLeavesAbsentOnesOut() {
         assertEquals(
                 "READY node=n1 nameserver=h:9876 broker=a@h:1,b@h:2 console=http://h:8180/",

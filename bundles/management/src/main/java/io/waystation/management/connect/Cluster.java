@@ -1,6 +1,5 @@
 package io.waystation.management.connect;
 
-import io.waystation.spi.tls.NodeTls;
 import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.MessageCount;
@@ -11,6 +10,7 @@ import io.waystation.client.WaystationException;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.log.MessageLimits;
+import io.waystation.spi.tls.NodeTls;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.body.SubscriptionGroupConfig;
 import io.waystation.wire.body.TopicConfig;

@@ -148,7 +148,10 @@ public final class Management {
         access.clientAudit().attach(shared.audit());
         access.follow(shared.keyValues()::now);
         cluster =
-                new Cluster(() -> nameServers(settings, topology.current(), context), access::own, transport.tls());
+                new Cluster(
+                        () -> nameServers(settings, topology.current(), context),
+                        access::own,
+                        transport.tls());
         settingsBackup =
                 new SettingsBackup(
                         shared.keyValues(),

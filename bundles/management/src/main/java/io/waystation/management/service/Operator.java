@@ -1,6 +1,5 @@
 package io.waystation.management.service;
 
-import io.waystation.management.tls.TlsActions;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -63,6 +62,7 @@ import io.waystation.management.state.Controller;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.management.state.LocalBroker;
 import io.waystation.management.state.LocalSettings;
+import io.waystation.management.tls.TlsActions;
 import io.waystation.management.topology.GroupLifecycle;
 import io.waystation.management.topology.NodeLifecycle;
 import io.waystation.management.topology.TopologyAccess;
@@ -145,7 +145,8 @@ public final class Operator {
                         controller,
                         new LocalSettings(parts.container()),
                         parts.self(),
-                        parts.data(), cluster.tls());
+                        parts.data(),
+                        cluster.tls());
         topology = new TopologyAccess(context, controller, parts.nodeCalls(), reader);
         voters = new Voters(context, controller, configuration, known);
         upgrades = new Upgrades(context, parts.upgrade());
@@ -365,9 +366,11 @@ public final class Operator {
         return pluginActions;
     }
 
-    public TlsActions tls() { return new TlsActions(context, cluster.tls().admin()); }
+    public TlsActions tls() {
+        return new TlsActions(context, cluster.tls().admin());
+    }
 
-public ApiTokens apiTokens() {
+    public ApiTokens apiTokens() {
         return apiTokens;
     }
 

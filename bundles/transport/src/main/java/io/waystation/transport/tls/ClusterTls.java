@@ -35,7 +35,7 @@ record ClusterTls(
 
     @Override
     public TlsStatus status() {
-        TlsView view = service.view();
+        TlsSnapshot view = service.view();
         List<CertificateInfo> authorities = new ArrayList<>();
         SharedState state = view.state();
         if (state != null) {

@@ -57,7 +57,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("tls").daemon().factory());
     private final TlsExchange exchange = new TlsExchange(this::wake);
-    private volatile TlsView view = TlsView.NONE;
+    private volatile TlsSnapshot view = TlsSnapshot.NONE;
     private volatile @Nullable SSLContext context;
     private volatile @Nullable TlsAdmin admin;
     private volatile String problem = "";
@@ -130,7 +130,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
             identity = directory.identity(state.authority().current(), clock.instant());
         }
         reports.put(setup.node(), report(mode, identity));
-        publish(new TlsView(mode, state, identity, reports, configured.get().trust()));
+        publish(new TlsSnapshot(mode, state, identity, reports, configured.get().trust()));
     }
 
     /** A node whose settings require TLS must be able to reach the ports of all others with it. */
@@ -144,7 +144,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
         return mode;
     }
 
-    private void publish(TlsView next) {
+    private void publish(TlsSnapshot next) {
         if (!Objects.equals(next.state(), view.state())) {
             directory.writeState(next.state());
         }
@@ -166,7 +166,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
     }
 
     NodeReport ownReport() {
-        TlsView now = view;
+        TlsSnapshot now = view;
         return report(now.mode(), now.identity());
     }
 
@@ -187,7 +187,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
         return new NodeReport(setup.minimum(), mode, chains, String.join("; ", problems));
     }
 
-    TlsView view() {
+    TlsSnapshot view() {
         return view;
     }
 

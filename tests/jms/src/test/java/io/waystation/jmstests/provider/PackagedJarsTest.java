@@ -81,6 +81,8 @@ class PackagedJarsTest {
                                 Map.of(
                                         "node.roles",
                                         "nameserver,broker",
+                                        "api.port",
+                                        "0",
                                         "tls.mode",
                                         "enforcing")))) {
             cluster = secured;

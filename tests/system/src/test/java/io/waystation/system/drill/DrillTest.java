@@ -69,15 +69,24 @@ final class DrillTest {
         assertEquals(0, report.at("/violations/lost").asLong(), report::toPrettyString);
     }
 
-    @Tag("full") @ParameterizedTest @ValueSource(strings = {"sync", "raft"})
-void failsOverWithTlsEverywhere(String strategy) throws Exception {
-JsonNode report = drill(false, "--strategy=" + strategy, "--faults=kill-master,kill", "--rounds=2", "-Dtls.mode=enforcing", "-Dconsole.tls=true");
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    void failsOverWithTlsEverywhere(String strategy) throws Exception {
+        JsonNode report =
+                drill(
+                        false,
+                        "--strategy=" + strategy,
+                        "--faults=kill-master,kill",
+                        "--rounds=2",
+                        "-Dtls.mode=enforcing",
+                        "-Dconsole.tls=true");
 
-assertEquals(0, report.at("/violations/lost").asLong(), report::toPrettyString);
-assertEquals(2, report.get("stops").size());
-}
+        assertEquals(0, report.at("/violations/lost").asLong(), report::toPrettyString);
+        assertEquals(2, report.get("stops").size());
+    }
 
-private static void check(String strategy, String usualFaults, int usualRounds, boolean isApart)
+    private static void check(String strategy, String usualFaults, int usualRounds, boolean isApart)
             throws Exception {
         int rounds = Integer.getInteger("drill.rounds", usualRounds);
         String faults = System.getProperty("drill.faults", usualFaults);

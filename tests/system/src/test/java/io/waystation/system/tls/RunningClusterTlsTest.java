@@ -35,7 +35,14 @@ class RunningClusterTlsTest {
     private static final String PASSWORD = "correct horse 7";
     private final ThreeNodes nodes =
             new ThreeNodes(
-                    "sync", Map.of("node.roles", "nameserver,broker", "console.tls", "true"));
+                    "sync",
+                    Map.of(
+                            "node.roles",
+                            "nameserver,broker",
+                            "console.tls",
+                            "true",
+                            "api.port",
+                            "0"));
     private final Path data = nodes.home("n1").resolve("data");
 
     @AfterEach

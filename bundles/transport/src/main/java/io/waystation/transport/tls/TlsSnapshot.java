@@ -19,13 +19,13 @@ import java.util.stream.Stream;
  * @param reports the last one of each node, including this one
  * @param trust the certificates in {@code tls.trust}
  */
-record TlsView(
+record TlsSnapshot(
         TlsPolicy mode,
         @Nullable SharedState state,
         @Nullable TlsIdentity identity,
         Map<NodeId, NodeReport> reports,
         List<X509Certificate> trust) {
-    static final TlsView NONE = new TlsView(TlsPolicy.DISABLED, null, null, Map.of(), List.of());
+    static final TlsSnapshot NONE = new TlsSnapshot(TlsPolicy.DISABLED, null, null, Map.of(), List.of());
 
     /** Returns what applications should trust. */
     List<X509Certificate> authorities() {
