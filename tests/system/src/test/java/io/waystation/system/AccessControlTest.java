@@ -32,6 +32,7 @@ import io.waystation.wire.Credentials;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -249,6 +250,7 @@ final class AccessControlTest extends ClientTest {
     }
 
     @EachVersion
+    @Tag("full")
     void onlyAnAdministratorChangesTheNameServer(ClientVersion version) {
         String[] put = {"updateKvConfig", "-s", "space", "-k", "key", "-v", "value"};
 

@@ -25,7 +25,8 @@ record TlsSnapshot(
         @Nullable TlsIdentity identity,
         Map<NodeId, NodeReport> reports,
         List<X509Certificate> trust) {
-    static final TlsSnapshot NONE = new TlsSnapshot(TlsPolicy.DISABLED, null, null, Map.of(), List.of());
+    static final TlsSnapshot NONE =
+            new TlsSnapshot(TlsPolicy.DISABLED, null, null, Map.of(), List.of());
 
     /** Returns what applications should trust. */
     List<X509Certificate> authorities() {

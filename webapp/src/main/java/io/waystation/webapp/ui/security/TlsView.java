@@ -105,7 +105,8 @@ public final class TlsView extends LiveView<TlsStatus> {
         download.setVisible(!status.trustPem().isEmpty());
         prepare.setEnabled(isEnabled);
         activate.setEnabled(isEnabled && status.authorities().size() > 1);
-        grid.setItems(rows); grid.recalculateColumnWidths();
+        grid.setItems(rows);
+        grid.recalculateColumnWidths();
     }
 
     private DownloadResponse authorities() {
