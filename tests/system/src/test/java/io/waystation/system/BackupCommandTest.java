@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -184,6 +185,41 @@ final class BackupCommandTest extends ClientTest {
         String set = Path.of(runs.get(0).get("folder").asText()).getParent().toString();
         assertTrue(
                 run("backup", "node-settings", set).out().contains("backup.directory = " + backup));
+    }
+
+    @Test
+    @Tag("full")
+    void restoresToAPointInTimeAndThenAtARestart() throws Exception {
+        Producer producer = connect(ClientVersion.V5_5_0).producer("P-" + group);
+        String base = folder.resolve("base").toString();
+        send(producer, 0);
+        json(run("backup", "create", "--to", base, "--json", "--timeout=120"));
+        send(producer, 1);
+        Instant time = Instant.now();
+        await().until(() -> System.currentTimeMillis() > time.toEpochMilli());
+        send(producer, 2);
+        json(run("backup", "create", "--to", backup.toString(), "--base", base, "--json"));
+
+        loseData();
+        json(
+                run(
+                        "backup",
+                        "restore",
+                        backup.toString(),
+                        "--base",
+                        base,
+                        "--until",
+                        time.toString(),
+                        "--json"));
+        node.start();
+        assertEquals(List.of("0", "1"), Reading.bodies(readAll()).stream().sorted().toList());
+
+        closeClients();
+        node.kill();
+        // The order that the console leaves for the next start.
+        Files.writeString(node.folder().resolve("data/restore"), "folder = " + base + "\n");
+        node.start();
+        assertEquals(List.of("0"), Reading.bodies(readAll()));
     }
 
     private Sent send(Producer producer, int number) {
