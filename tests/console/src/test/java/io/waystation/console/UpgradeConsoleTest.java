@@ -14,7 +14,7 @@ import java.util.List;
 final class UpgradeConsoleTest {
 
     @Test
-    @CarriesOut(view = "Nodes", value = "FINALIZE_UPGRADE")
+    @CarriesOut(view = "Upgrade", value = "FINALIZE_UPGRADE")
     void finalizesAnUpgrade(TestInfo test) {
         Browser.assumeInstalled();
         try (ConsoleNode node = ConsoleNode.start();
@@ -29,7 +29,7 @@ final class UpgradeConsoleTest {
                                             .delete()));
             assertEquals(1, node.ask("cluster", "status").path("featureLevel").asInt());
             ConsoleNode.setUp(browser, node.home());
-            browser.go("/nodes");
+            browser.go("/upgrade");
             browser.click("#finalize-upgrade");
             browser.seeText("#preview", "no node can return");
             browser.click("#submit");

@@ -1,5 +1,6 @@
 package io.waystation.system.drill;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -81,6 +82,23 @@ final class DrillTest {
                         "--rounds=2",
                         "-Dtls.mode=enforcing",
                         "-Dconsole.tls=true");
+
+        assertEquals(0, report.at("/violations/lost").asLong(), report::toPrettyString);
+        assertEquals(2, report.get("stops").size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sync, 5", "raft, 3"})
+    @Tag("full")
+    void nothingIsLostWithAWholeZone(String strategy, int nodes) throws Exception {
+        JsonNode report =
+                drill(
+                        false,
+                        "--strategy=" + strategy,
+                        "--nodes=" + nodes,
+                        "--faults=kill-zone",
+                        "--rounds=2",
+                        "--rate=100");
 
         assertEquals(0, report.at("/violations/lost").asLong(), report::toPrettyString);
         assertEquals(2, report.get("stops").size());

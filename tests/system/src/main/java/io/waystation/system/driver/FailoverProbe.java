@@ -1,0 +1,59 @@
+package io.waystation.system.driver;
+
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.remoting.exception.RemotingException;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A producer and a push consumer with default settings, as a process. Arguments: name servers and
+ * topic. Prints {@code sent|received NUMBER EPOCH_MS} per message, and ends after 20,000 sends.
+ */
+public final class FailoverProbe {
+    private static final int SENDS = 20_000;
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private FailoverProbe() {}
+
+    public static void main(String[] arguments) throws Exception {
+        String topic = arguments[1];
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(topic + "-consumers");
+        consumer.setNamesrvAddr(arguments[0]);
+        consumer.subscribe(topic, "*");
+        MessageListenerConcurrently listener =
+                (messages, context) -> {
+                    messages.forEach(message -> print("received", message.getKeys()));
+                    return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+                };
+        consumer.registerMessageListener(listener);
+        consumer.start();
+        DefaultMQProducer producer = new DefaultMQProducer(topic + "-producers");
+        producer.setNamesrvAddr(arguments[0]);
+        // Otherwise the producer's traffic would reveal a dead connection to the consumer.
+        producer.setInstanceName("producer");
+        producer.start();
+        for (int i = 0; i < SENDS; i++) {
+            String number = Integer.toString(i);
+            try {
+                producer.send(new Message(topic, "", number, new byte[100]));
+                print("sent", number);
+            } catch (MQClientException | MQBrokerException | RemotingException e) {
+                print("failed", number);
+            }
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+        producer.shutdown();
+        consumer.shutdown();
+    }
+
+    private static void print(String event, String number) {
+        System.out.println(event + " " + number + " " + System.currentTimeMillis());
+    }
+}
