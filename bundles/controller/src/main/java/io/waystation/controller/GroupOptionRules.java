@@ -16,10 +16,9 @@ public final class GroupOptionRules {
      * Checks that a change of the configuration document leaves every group able to accept writes.
      *
      * @param values the whole document after the change; each value is valid by itself
-     * @return the state after the change
      * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it does not
      */
-    public static ControllerState check(ControllerState state, Map<String, String> values) {
+    public static void check(ControllerState state, Map<String, String> values) {
         long revision = state.configuration().revision();
         ControllerState next =
                 state.apply(
@@ -43,7 +42,6 @@ public final class GroupOptionRules {
                 address.ifPresent(floating -> checkFloating(next, group, floating.host()));
             }
         }
-        return next;
     }
 
     private static void checkFloating(ControllerState state, GroupRecord group, String host) {

@@ -4,6 +4,7 @@ import io.waystation.controller.Configuration;
 import io.waystation.controller.ConfigurationCatalogue;
 import io.waystation.controller.ConfigurationDocument.Outcome;
 import io.waystation.controller.ControllerView;
+import io.waystation.controller.GroupOptionRules;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.ReplicaView;
 import io.waystation.controller.Revision;
@@ -176,6 +177,11 @@ public final class ClusterConfiguration {
             if (!change.after().isEmpty()) {
                 check(view, change.key(), change.after());
             }
+        }
+        try {
+            GroupOptionRules.check(view.state(), wanted);
+        } catch (WaystationException e) {
+            throw new ManagementException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         }
         Configuration then = new Configuration(wanted, now.history());
         List<String> effects = new ArrayList<>(NetworkTable.effects(now, then));

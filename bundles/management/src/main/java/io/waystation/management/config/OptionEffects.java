@@ -74,11 +74,12 @@ final class OptionEffects {
      * @param wanted all that the document shall say of the group
      */
     static List<String> of(ControllerView view, GroupRecord group, Map<String, String> wanted) {
-        List<String> effects = new ArrayList<>();
+        List<String> effects = new ArrayList<>(FailoverEffects.of(group, wanted));
         foretellPlaces(group, wanted, effects);
         group.options().keySet().stream()
                 .filter(option -> !wanted.containsKey(option))
                 .filter(option -> !option.equals(Configuration.DRAINED))
+                .filter(option -> !FailoverEffects.covers(option))
                 .forEach(
                         option ->
                                 effects.add(

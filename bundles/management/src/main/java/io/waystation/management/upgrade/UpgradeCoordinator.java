@@ -47,11 +47,14 @@ public final class UpgradeCoordinator implements AutoCloseable {
     /** Set by {@code bin/waystation}: the tree from which the node restarts. */
     private static final String CURRENT_TREE = "waystation.current";
 
+    private static final String RUNNING_TREE = "waystation.install";
+
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final NodeCalls calls;
     private final RestartCoordinator restarts;
     private final NodeInfo self;
+    private final String runningVersion;
     private final BundleContext container;
     private volatile Progress progress = Progress.NONE;
     private volatile @Nullable Thread worker;
@@ -69,6 +72,7 @@ public final class UpgradeCoordinator implements AutoCloseable {
         this.restarts = restarts;
         this.self = topology.self();
         this.container = container;
+        this.runningVersion = version(RUNNING_TREE);
         calls.serve(RELEASE, this::describe);
     }
 
@@ -170,15 +174,15 @@ public final class UpgradeCoordinator implements AutoCloseable {
     private NodeRelease describe(Query query) {
         return new NodeRelease(
                 self.id().value(),
-                self.version(),
-                installedVersion(),
+                runningVersion,
+                version(CURRENT_TREE),
                 restarts.startedMs(self.id().value()),
                 routes(query.groups()),
                 progress);
     }
 
-    private String installedVersion() {
-        Path file = Path.of(System.getProperty(CURRENT_TREE, ""), "VERSION");
+    private String version(String treeProperty) {
+        Path file = Path.of(System.getProperty(treeProperty, ""), "VERSION");
         try {
             // Only packaged trees have the file.
             return Files.exists(file) ? Files.readString(file).strip() : self.version();

@@ -110,6 +110,17 @@ class OptionEffectsTest {
     }
 
     @Test
+    void previewsTheZonePolicyButNotTheDerivedZones() {
+        Map<String, String> current = Map.of("minZones", "2", "zone.n1", "east");
+        assertEquals(List.of(), effects(current, Map.of("minZones", "2")));
+        assertEquals(
+                List.of(
+                        "Group g1: an acknowledged message may be in one zone only",
+                        "Group g1: clients connect to 192.0.2.1"),
+                effects(current, Map.of("floatingAddress", "192.0.2.1")));
+    }
+
+    @Test
     void saysWhereReplicasAndMastersWillBe() {
         assertEquals(
                 List.of(
