@@ -21,7 +21,7 @@ final class ResilienceConsoleTest {
             browser.seeText("#resilience", "Does not survive the loss of a zone");
             browser.go("/");
             browser.click("#repair-cluster");
-            browser.click("#below-min-zones vaadin-radio-button");
+            browser.click("#below-min-zones vaadin-radio-button:first-of-type");
             browser.seeText("#preview", "belowMinZones: refuse → degrade");
             browser.seeText("#preview", "the third can be a witness");
             browser.picture("repair");
