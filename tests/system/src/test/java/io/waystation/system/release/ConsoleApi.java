@@ -81,6 +81,10 @@ public final class ConsoleApi implements AutoCloseable {
                 .body();
     }
 
+    JsonNode delete(String path) throws IOException, InterruptedException {
+        return send(request(path).DELETE());
+    }
+
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create(root + path))
                 .timeout(Deployment.TIMEOUT)

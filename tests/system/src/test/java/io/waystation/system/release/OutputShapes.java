@@ -68,7 +68,7 @@ final class OutputShapes {
     /** Paths of empty arrays and maps, which say nothing about the shape of their elements. */
     private final Set<String> empty = new TreeSet<>();
 
-    OutputShapes(Deployment nodes) throws IOException {
+    OutputShapes(Deployment nodes) throws IOException, InterruptedException {
         try (ConsoleApi api = nodes.api()) {
             add("POST /session $", api.signIn());
             api.get("/openapi.json")
@@ -83,6 +83,7 @@ final class OutputShapes {
                                                                             + method)));
             select(nodes, PATHS, CLUSTER_PATHS)
                     .forEach(path -> add("GET " + path + " $", api.get(path)));
+            new WriteRequests(api, this::add).send(nodes);
         }
         for (String command : select(nodes, COMMANDS, CLUSTER_COMMANDS)) {
             addJson(nodes, command);

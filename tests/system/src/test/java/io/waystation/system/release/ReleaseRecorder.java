@@ -21,7 +21,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Writes the fixtures and baselines with the previous release; see {@code
@@ -67,6 +69,22 @@ final class ReleaseRecorder {
     @Test
     void raft(@TempDir Path folder) throws Exception {
         record(new Fixture("raft"), folder);
+    }
+
+    /** Adds the requests that {@link OutputShapes} has gained, without replacing the fixtures. */
+    @Test
+    void addedShapes(@TempDir Path folder) throws Exception {
+        for (String strategy :
+                System.getProperty("strategies", "single,raft,sync").split(",", -1)) {
+            Fixture fixture = new Fixture(strategy);
+            try (Deployment nodes =
+                    new Deployment(Release.previous(), strategy, 1, folder.resolve(strategy))) {
+                fixture.openAndVerify(nodes);
+                Set<String> lines = new TreeSet<>(Files.readAllLines(fixture.shapes()));
+                lines.addAll(new OutputShapes(nodes).lines());
+                Files.write(fixture.shapes(), lines);
+            }
+        }
     }
 
     private static void record(Fixture fixture, Path folder) throws Exception {

@@ -1,0 +1,60 @@
+package io.waystation.system.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * The released write requests whose responses {@link OutputShapes} records. They can be repeated.
+ */
+final class WriteRequests {
+    private final ConsoleApi api;
+    private final BiConsumer<String, JsonNode> responses;
+    private final String name = "Shape" + System.nanoTime();
+
+    WriteRequests(ConsoleApi api, BiConsumer<String, JsonNode> responses) {
+        this.api = api;
+        this.responses = responses;
+    }
+
+    void send(Deployment nodes) throws IOException, InterruptedException {
+        post("/topics", Map.of("name", name, "queues", 1));
+        post("/topics/{name}/local-first", Map.of("on", false));
+        post("/topics/{name}/spread", Map.of("groups", Deployment.GROUP));
+        post("/messages/{name}", Map.of("body", "text"));
+        delete("/topics/{name}");
+        post("/client-users", Map.of("accessKey", name));
+        post("/client-users/{name}", Map.of("topics", Map.of("Orders", "SUB")));
+        delete("/client-users/{name}");
+        post("/access-control", Map.of("on", true));
+        responses.accept("POST /settings $", api.post("/settings", Map.of("backup_hours", "")));
+        if (nodes.isStandalone()) {
+            post("/backups", Map.of("to", nodes.folder().resolve(name).toString()));
+        } else {
+            long revision = api.get("/configuration").path("revision").asLong();
+            Map<String, String> changes = Map.of("group.g1.inSyncLagMs", "" + (3_000 + revision));
+            post("/configuration", Map.of("changes", changes, "preview", true));
+            post("/configuration", Map.of("changes", changes, "seen", revision));
+            post("/configuration/roll-back", Map.of("to", revision, "preview", true));
+            post("/configuration/roll-back", Map.of("to", revision, "seen", revision + 1));
+            post("/nodes/n3/undrain", Map.of());
+            post("/balance", Map.of());
+        }
+    }
+
+    /** Adds an unknown field, which the release ignores. */
+    private void post(String path, Map<String, ?> fields) throws IOException, InterruptedException {
+        Map<String, Object> body = new HashMap<>(fields);
+        body.put("comment", "ticket 4711");
+        responses.accept(
+                "POST " + path + (fields.containsKey("preview") ? " preview $" : " $"),
+                api.post(path.replace("{name}", name), body));
+    }
+
+    private void delete(String path) throws IOException, InterruptedException {
+        responses.accept("DELETE " + path + " $", api.delete(path.replace("{name}", name)));
+    }
+}
