@@ -268,7 +268,9 @@ final class Browser implements AutoCloseable {
                 "number in " + css,
                 () -> {
                     String text = driver.findElement(By.cssSelector(css)).getText();
-                    return text.matches("[0-9]+") ? Long.valueOf(text) : null;
+                    return text.matches("[0-9][0-9,]*")
+                            ? Long.valueOf(text.replace(",", ""))
+                            : null;
                 });
     }
 

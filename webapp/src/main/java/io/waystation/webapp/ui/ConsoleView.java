@@ -12,6 +12,7 @@ import com.vaadin.flow.component.notification.Notification;
 import com.vaadin.flow.component.orderedlayout.FlexComponent;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+import com.vaadin.flow.component.tabs.TabSheet;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.data.value.ValueChangeMode;
 import com.vaadin.flow.router.BeforeEnterEvent;
@@ -24,6 +25,7 @@ import io.waystation.management.service.Operator;
 
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The base of all pages: a title, a bar of actions, a row filter and error reporting. */
@@ -71,6 +73,12 @@ public abstract class ConsoleView extends VerticalLayout
     }
 
     private static Stream<DataGrid<?>> grids(Component parent) {
+        if (parent instanceof TabSheet tabs) {
+            // The content of a tab is not a child until the tab is shown.
+            return IntStream.range(0, tabs.getTabCount())
+                    .mapToObj(index -> tabs.getComponent(tabs.getTabAt(index)))
+                    .flatMap(ConsoleView::grids);
+        }
         return parent instanceof DataGrid<?> grid
                 ? Stream.of(grid)
                 : parent.getChildren().flatMap(ConsoleView::grids);

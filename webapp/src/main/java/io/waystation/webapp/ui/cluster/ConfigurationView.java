@@ -59,6 +59,7 @@ public final class ConfigurationView extends ConsoleView {
 
     private void configureHistory() {
         history.setId("history");
+        history.whenEmpty("configuration.empty");
         history.addColumn(ConfigurationRevision::number)
                 .setHeader(getTranslation("configuration.revision"));
         history.addColumn(revision -> Formats.time(revision.timeMs()))

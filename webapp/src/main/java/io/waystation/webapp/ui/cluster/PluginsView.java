@@ -73,6 +73,8 @@ public final class PluginsView extends ConsoleView {
         Upload upload =
                 new Upload(UploadHandler.inMemory((facts, bytes) -> attempt(() -> ask(bytes))));
         upload.setId("upload");
+        upload.setUploadButton(new Button(getTranslation("plugins.upload")));
+        upload.setDropLabel(new Span(getTranslation("plugins.drop")));
         upload.setMaxFileSize(PluginFile.BYTES_MAX);
         return upload;
     }

@@ -87,6 +87,7 @@ public final class QuarantineView extends ConsoleView {
 
     private void configureMessages() {
         messages.setId("messages");
+        messages.whenEmpty("quarantine.select");
         messages.addColumn(QuarantinedMessage::number).setHeader("#");
         messages.addColumn(message -> getTranslation("kept." + message.kind()))
                 .setHeader(getTranslation("overview.state"));

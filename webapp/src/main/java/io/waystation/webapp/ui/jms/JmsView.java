@@ -63,6 +63,7 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
 
     public JmsView() {
         super("jms.title");
+        destinations.whenEmpty("jms.empty");
         configureDestinations();
         configureSubscriptions();
         configureTransactions();
