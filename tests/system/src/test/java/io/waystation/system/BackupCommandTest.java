@@ -132,7 +132,7 @@ final class BackupCommandTest extends ClientTest {
         closeClients();
         node.stop();
 
-        assertSays(1, "holds data. Nothing was done", run("backup", "restore", to));
+        assertSays(1, "holds data. Nothing was changed", run("backup", "restore", to));
         Outcome preview = run("backup", "restore", to, "--dry-run");
         assertEquals(0, preview.code(), preview::err);
         assertTrue(preview.err().contains("To be replaced: " + data()), preview::err);
