@@ -116,7 +116,7 @@ public final class RestartCoordinator implements ChannelListener {
         String[] said = UTF_8.decode(message).toString().split(" ", 2);
         startedMs.put(from, Long.parseLong(said[0]));
         if (said.length > 1 && !said[1].isEmpty()) {
-            LOG.info("To be restarted: {} wants it at node {}", said[1], from);
+            LOG.info("Restart requested by {} on node {}", said[1], from);
             restart();
         }
     }

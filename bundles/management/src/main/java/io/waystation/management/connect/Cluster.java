@@ -110,7 +110,10 @@ public final class Cluster implements AutoCloseable {
                                 MessageCount count = question.apply(admin, name);
                                 loads.put(name, new Load(count.messages(), count.perSecond()));
                             } catch (WaystationException e) {
-                                LOG.debug("Nothing is known of {}: {}", name, e.toString());
+                                LOG.debug(
+                                        "Failed to read the statistics of {}: {}",
+                                        name,
+                                        e.toString());
                             }
                         });
             }
@@ -120,14 +123,14 @@ public final class Cluster implements AutoCloseable {
 
     public synchronized Waystation client() {
         if (closed) {
-            throw new ManagementException(Reason.FAILED, "The node is being stopped");
+            throw new ManagementException(Reason.FAILED, "The node is shutting down");
         }
         Waystation made = client;
         String list = nameServers.get();
         if (made == null || !(list.isEmpty() || list.equals(connectedTo))) {
             if (list.isEmpty()) {
                 throw new ManagementException(
-                        Reason.FAILED, "The name server of this node does not answer yet");
+                        Reason.FAILED, "The name server of this node does not respond yet");
             }
             made =
                     Waystation.connect(

@@ -255,7 +255,9 @@ public final class Management {
                     .balance(
                             planned -> {
                                 if (!planned.isPossible()) {
-                                    LOG.warn("{}; it is tried again", planned.obstacle());
+                                    LOG.warn(
+                                            "Master rebalancing will be retried: {}",
+                                            planned.obstacle());
                                 }
                             });
         } finally {
@@ -363,13 +365,13 @@ public final class Management {
      */
     public Operator setUp(String code, String name, String password, String from) {
         if (!needsSetUp()) {
-            throw new ManagementException(Reason.CONFLICT, "There are accounts already: sign in");
+            throw new ManagementException(Reason.CONFLICT, "Setup is already complete; sign in");
         }
         if (!setupCode.isRight(code)) {
             gate.record(name, from, SET_UP, new Change("", "", ""), "WRONG_SECRET");
             throw new ManagementException(
                     Reason.WRONG_SECRET,
-                    "That is not the code: 'waystation setup-code' on the node shows it");
+                    "Incorrect setup code: 'waystation setup-code' on the node shows it");
         }
         Account account = accounts.addFirst(name, password);
         endSetUp();
@@ -387,7 +389,7 @@ public final class Management {
         if (needsSetUp()) {
             throw new ManagementException(
                     Reason.CONFLICT,
-                    "This node has no accounts yet: open its console in a browser and make the"
+                    "This node has no accounts yet: open its console in a browser and create the"
                             + " first one, with the code that 'waystation setup-code' shows on the"
                             + " node");
         }
@@ -413,7 +415,7 @@ public final class Management {
         String result = isRight ? "done" : Reason.WRONG_SECRET.name();
         gate.record(Session.LOCAL_USER, from, SIGN_IN, new Change("", "", ""), result);
         if (!isRight) {
-            throw new ManagementException(Reason.WRONG_SECRET, "That is not this node's local key");
+            throw new ManagementException(Reason.WRONG_SECRET, "Incorrect local key");
         }
         return new Operator(sessions.beginLocal(from), parts);
     }

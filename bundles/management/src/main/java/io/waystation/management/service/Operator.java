@@ -412,7 +412,7 @@ public final class Operator {
                                 () ->
                                         new ManagementException(
                                                 ManagementException.Reason.NOT_SIGNED_IN,
-                                                "This session is over: sign in")));
+                                                "The session has ended; sign in again")));
     }
 
     /** Ends this session. */

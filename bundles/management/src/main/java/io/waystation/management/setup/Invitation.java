@@ -63,7 +63,7 @@ record Invitation(
                     Base64.getUrlDecoder().decode(text.replaceAll("\\s", "")), Invitation.class);
         } catch (IOException | IllegalArgumentException e) {
             throw new ManagementException(
-                    Reason.INVALID, "That is no invitation, or not all of one", e);
+                    Reason.INVALID, "The invitation is invalid or incomplete", e);
         }
     }
 }

@@ -59,7 +59,7 @@ record NodePlan(Map<String, String> now) {
      */
     Map<String, String> changes(NodeChoice wanted, Supplier<String> secret) {
         if (!isAlone()) {
-            throw invalid("This node belongs to a cluster already");
+            throw invalid("This node already belongs to a cluster");
         }
         Map<String, String> settings = new TreeMap<>();
         settings.put(NAME, wanted.name());
@@ -111,14 +111,13 @@ record NodePlan(Map<String, String> now) {
 
     private Map<String, String> joined(NodeChoice wanted, Invitation there) {
         if (there.names().contains(wanted.name())) {
-            throw invalid(
-                    "There is a node " + wanted.name() + " already: give this one another name");
+            throw invalid("Node " + wanted.name() + " already exists; choose another name");
         }
         if (isLocal(wanted.address()) && !there.nodes().stream().allMatch(NodePlan::isLocalNode)) {
             throw invalid(
-                    "Other machines do not reach "
+                    "Other machines cannot reach "
                             + wanted.address()
-                            + ": say by which address they reach this one");
+                            + ": enter this node's network address");
         }
         Map<String, String> settings = new TreeMap<>(there.settings());
         settings.put(NODES, joined(there.nodes(), self(wanted)));
@@ -142,7 +141,7 @@ record NodePlan(Map<String, String> now) {
     /** One of its ports, as others reach it. */
     private String at(NodeChoice wanted, String port) {
         if (of(port).equals("0")) {
-            throw invalid(port + " is 0: in a cluster it has to stay the same");
+            throw invalid(port + " is 0: a cluster requires a fixed port");
         }
         String host = wanted.address();
         String advertised = now.getOrDefault(port.replace(".port", ".advertisedPort"), "0");

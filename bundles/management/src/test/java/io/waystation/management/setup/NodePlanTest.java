@@ -81,9 +81,9 @@ final class NodePlanTest {
         assertEquals("sync", joined.get("broker.strategy"));
         assertEquals("a secret", joined.get("cluster.secret"));
 
-        refuses("There is a node n5 already", choice("n5", "host2", "single", invitation));
-        refuses("do not reach 127.0.0.1", choice("n2", "127.0.0.1", "single", invitation));
-        refuses("not all of one", choice("n2", "host2", "", invitation.substring(0, 40)));
+        refuses("Node n5 already exists", choice("n5", "host2", "single", invitation));
+        refuses("cannot reach 127.0.0.1", choice("n2", "127.0.0.1", "single", invitation));
+        refuses("invalid or incomplete", choice("n2", "host2", "", invitation.substring(0, 40)));
     }
 
     private static void refuses(String why, NodeChoice wanted) {
