@@ -84,8 +84,10 @@ record ClusterNode(
     }
 
     /** Signs in to the node's HTTP API; the caller closes the session. */
-    ApiClient api() {
-        return ApiClient.local("http://" + console(), home.resolve("data"), API_TIMEOUT);
+    ApiClient api(ClusterPlan plan) {
+        boolean isSecure = Boolean.parseBoolean(plan.sortedSettings().get("console.tls"));
+        return ApiClient.local(
+                (isSecure ? "https://" : "http://") + console(), home.resolve("data"), API_TIMEOUT);
     }
 
     private String address(int port) {

@@ -9,7 +9,7 @@ import io.waystation.drill.api.ApiException;
 record LinkProbe(ClusterFile cluster) {
     /** Returns what keeps a group from being mirrored; empty if all are. */
     String missing() {
-        try (ApiClient api = cluster.nodes().getFirst().api()) {
+        try (ApiClient api = cluster.nodes().getFirst().api(cluster.plan())) {
             JsonNode links = api.get("/dr");
             for (JsonNode link : links) {
                 String state = link.path("state").asText();

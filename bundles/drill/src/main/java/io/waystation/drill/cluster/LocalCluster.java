@@ -350,7 +350,7 @@ public final class LocalCluster implements AutoCloseable {
     public String controllerLeader() {
         for (ClusterNode node : file.nodes()) {
             if (node.state() == ProcessState.RUNNING) {
-                try (ApiClient api = node.api()) {
+                try (ApiClient api = node.api(plan())) {
                     for (JsonNode each : api.get("/nodes")) {
                         if (each.path("leader").asBoolean()) {
                             return each.path("id").asText();
@@ -372,7 +372,7 @@ public final class LocalCluster implements AutoCloseable {
         patience.await(
                 limit,
                 () -> {
-                    try (ApiClient api = file.node(node).api()) {
+                    try (ApiClient api = file.node(node).api(plan())) {
                         String path = "/broker-groups/" + group + "/hand-over";
                         JsonNode unused = api.post(path, Map.of("to", node));
                         return "";
@@ -388,7 +388,7 @@ public final class LocalCluster implements AutoCloseable {
         patience.await(
                 limit,
                 () -> {
-                    try (ApiClient api = node.api()) {
+                    try (ApiClient api = node.api(plan())) {
                         if (api.get("/balance").isEmpty()) {
                             return "";
                         }
@@ -405,7 +405,7 @@ public final class LocalCluster implements AutoCloseable {
         patience.await(
                 limit,
                 () -> {
-                    try (ApiClient api = file.nodes().getFirst().api()) {
+                    try (ApiClient api = file.nodes().getFirst().api(plan())) {
                         JsonNode plan =
                                 api.post("/cluster/repair", Map.of("belowMinZones", "degrade"));
                         return plan.path("steps").isEmpty() ? "" : "the repair is not complete";

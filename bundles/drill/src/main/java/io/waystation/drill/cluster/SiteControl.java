@@ -69,7 +69,7 @@ public final class SiteControl implements AutoCloseable {
     /** Visits the quarantined messages of a site's nodes, each with the name of its group. */
     public void visitQuarantine(String site, BiConsumer<String, JsonNode> visitor) {
         for (String node : nodes(site)) {
-            try (ApiClient api = cluster.node(node).api()) {
+            try (ApiClient api = cluster.node(node).api(cluster.plan())) {
                 for (JsonNode tail : api.get("/quarantine")) {
                     String path =
                             "/quarantine/"
@@ -90,7 +90,7 @@ public final class SiteControl implements AutoCloseable {
     }
 
     private ApiClient api(String site) {
-        return cluster.node(nodes(site).getFirst()).api();
+        return cluster.node(nodes(site).getFirst()).api(cluster.plan());
     }
 
     @Override
