@@ -18,6 +18,8 @@
     <!-- The server under test: waystation, or rocketmq to prove the tests on the original. -->
     <server>waystation</server>
     <seed/>
+    <!-- These tests mostly wait for processes, so two JVMs share the classes. -->
+    <forkCount>2</forkCount>
     <awaitility.version>4.3.0</awaitility.version>
   </properties>
 
@@ -151,6 +153,12 @@
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <version>${awaitility.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark</artifactId>
+      <version>0.33.0</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

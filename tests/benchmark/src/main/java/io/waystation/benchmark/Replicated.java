@@ -3,10 +3,10 @@ package io.waystation.benchmark;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.MessageServer;
-import io.waystation.system.server.Ports;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 import io.waystation.system.server.ServerSettings.Flush;
@@ -61,7 +61,7 @@ enum Replicated {
     }
 
     private static List<List<String>> dLedger() {
-        int port = Ports.freeRow(THREE);
+        int port = FreePorts.row(THREE);
         String peers =
                 IntStream.range(0, THREE)
                         .mapToObj(i -> "n" + i + "-127.0.0.1:" + (port + i))

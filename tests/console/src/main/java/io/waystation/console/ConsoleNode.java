@@ -3,6 +3,7 @@ package io.waystation.console;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.PullConsumer;
 import io.waystation.system.client.QueueRef;
@@ -11,7 +12,6 @@ import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.MessageServer;
-import io.waystation.system.server.Ports;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 
@@ -46,7 +46,7 @@ final class ConsoleNode implements AutoCloseable {
     }
 
     private static ConsoleNode start(ServerSettings kind, String... settings) {
-        int port = Ports.freeRow(1);
+        int port = FreePorts.row(1);
         List<String> all = new ArrayList<>(List.of("console.port=" + port));
         all.addAll(List.of(settings));
         MessageServer server = ServerKind.WAYSTATION.create(kind.with(all));
@@ -56,7 +56,7 @@ final class ConsoleNode implements AutoCloseable {
 
     /** One that can be in a cluster: others find it at the same ports after a restart. */
     static ConsoleNode startReachable(String... jvmFlags) {
-        int port = Ports.freeRow(2);
+        int port = FreePorts.row(2);
         return start(
                 ServerSettings.defaults().withJvmFlags(jvmFlags),
                 "transport.port=" + port,

@@ -2,8 +2,8 @@ package io.waystation.console;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.drill.LocalSites;
-import io.waystation.system.server.Ports;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,7 @@ final class SitesTest {
             value = {"PAIR_SITES", "SWITCH_OVER"})
     void pairsTwoSitesWithATokenAndSwitchesOver(TestInfo test) throws Exception {
         Browser.assumeInstalled();
-        int port = Ports.freeRow(2);
+        int port = FreePorts.row(2);
         try (ConsoleNode east =
                         ConsoleNode.start("dr.port=" + port, "node.id=e1", "node.zone=shanghai");
                 ConsoleNode west =

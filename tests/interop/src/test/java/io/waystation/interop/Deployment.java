@@ -1,7 +1,7 @@
 package io.waystation.interop;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.MessageServer;
-import io.waystation.system.server.Ports;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 
@@ -37,7 +37,7 @@ final class Deployment implements AutoCloseable {
     private final DefaultMQProducer producer = new DefaultMQProducer("producers");
 
     Deployment(ServerKind kind, int groups) throws Exception {
-        int firstPort = Ports.freeRow(groups);
+        int firstPort = FreePorts.row(groups);
         String members =
                 IntStream.range(0, groups)
                         .mapToObj(i -> "127.0.0.1:" + (firstPort + i))

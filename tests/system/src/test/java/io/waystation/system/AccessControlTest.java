@@ -14,6 +14,7 @@ import io.waystation.client.Producer;
 import io.waystation.client.StartFrom;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.client.ClientFailure;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Identity;
@@ -26,7 +27,6 @@ import io.waystation.system.client.Received;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.MessageServer;
-import io.waystation.system.server.Ports;
 import io.waystation.system.server.ServerSettings;
 import io.waystation.wire.Credentials;
 
@@ -62,7 +62,7 @@ import java.util.stream.Stream;
 final class AccessControlTest extends ClientTest {
     private static final int NO_PERMISSION = 16;
     private static final String PASSWORD = "correct horse 7";
-    private static final int CONSOLE = Ports.freeRow(1);
+    private static final int CONSOLE = FreePorts.row(1);
 
     /** A message that its consumer gives back comes again after a second. */
     private static final OwnServer SERVER =
@@ -246,7 +246,7 @@ final class AccessControlTest extends ClientTest {
         String shown = mqadmin(connect(version, Identity.by(administrator)), status);
         assertTrue(shown.contains("putTps"), shown);
         String refused = mqadmin(connect(version, Identity.by(shop)), status);
-        assertTrue(refused.contains("client user shop is no administrator"), refused);
+        assertTrue(refused.contains("client user shop is not an administrator"), refused);
     }
 
     @EachVersion

@@ -3,9 +3,9 @@ package io.waystation.system;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.Locations;
-import io.waystation.system.server.Ports;
 import io.waystation.system.server.ServerSettings;
 import io.waystation.wire.Credentials;
 
@@ -31,7 +31,7 @@ final class MigrationTest {
     private static final String SAMPLE =
             Locations.root().resolve("bundles/launcher/src/test/resources/rocketmq").toString();
 
-    private final int consolePort = Ports.freeRow(1);
+    private final int consolePort = FreePorts.row(1);
     private final OwnServer server =
             new OwnServer(ServerSettings.defaults().with(List.of("console.port=" + consolePort)));
 

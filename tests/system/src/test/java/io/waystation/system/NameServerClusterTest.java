@@ -2,6 +2,7 @@ package io.waystation.system;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.client.Admin;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
@@ -10,7 +11,6 @@ import io.waystation.system.client.ProducerOptions;
 import io.waystation.system.client.PushOptions;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.server.MessageServer;
-import io.waystation.system.server.Ports;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 import io.waystation.wire.body.QueueData;
@@ -59,7 +59,7 @@ final class NameServerClusterTest {
 
     @BeforeAll
     static void start() {
-        int firstPort = Ports.freeRow(NODES);
+        int firstPort = FreePorts.row(NODES);
         String members =
                 IntStream.range(firstPort, firstPort + NODES)
                         .mapToObj(port -> "127.0.0.1:" + port)

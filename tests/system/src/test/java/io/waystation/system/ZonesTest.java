@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.client.Admin;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
@@ -15,7 +16,6 @@ import io.waystation.system.client.PushOptions;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.client.Sent;
 import io.waystation.system.server.MessageServer;
-import io.waystation.system.server.Ports;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 import io.waystation.wire.body.QueueData;
@@ -68,7 +68,7 @@ final class ZonesTest {
     /** Of one round: at most one sharing out anew, and the rest is for a busy machine. */
     private static final Duration ROUND_LIMIT = Duration.ofSeconds(90);
 
-    private final int firstPort = Ports.freeRow(2);
+    private final int firstPort = FreePorts.row(2);
     private final MessageServer east = node(EAST, 0);
     private final MessageServer west = node(WEST, 1);
     private final Map<String, Producer> producers = new TreeMap<>();

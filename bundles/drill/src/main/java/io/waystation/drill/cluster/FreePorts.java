@@ -1,45 +1,77 @@
 package io.waystation.drill.cluster;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
-/** Ports of 127.0.0.1 that nobody listens on. */
+/**
+ * Allocates loopback ports. A free port may belong to a node that is starting or was killed, so
+ * each process claims a block, by binding its first port, and cycles through it. Thread-safe.
+ */
 public final class FreePorts {
-
-    /** Above the well-known ones, below those that the kernel gives to outgoing connections. */
+    /** The blocks end below the kernel's ephemeral ports. */
     private static final int FIRST = 20_001;
 
-    private static final int LAST = 32_000;
-    private static final int TRIES_MAX = 200;
+    private static final int BLOCK_SIZE = 1_500;
+    private static final int BLOCKS = 8;
+    private static final int ATTEMPTS_MAX = 200;
+
+    /** Left before each row for a broker's VIP port. */
+    private static final int GAP = 2;
+
+    private static @Nullable ServerSocket claim;
+    private static int nextOffset = ThreadLocalRandom.current().nextInt(1, BLOCK_SIZE);
 
     private FreePorts() {}
 
     /**
-     * The first of so many consecutive free ports, chosen by chance so that two who choose at the
-     * same time hardly meet.
+     * Returns the first of a number of consecutive free ports.
      *
-     * @throws ClusterException when none is found
+     * @throws ClusterException if there are none
      */
-    public static int row(int count) {
-        for (int i = 0; i < TRIES_MAX; i++) {
-            int first = ThreadLocalRandom.current().nextInt(FIRST, LAST - count);
-            if (IntStream.range(first, first + count).allMatch(FreePorts::isFree)) {
+    public static synchronized int row(int count) {
+        for (int i = 0; i < ATTEMPTS_MAX; i++) {
+            if (nextOffset + GAP + count > BLOCK_SIZE) {
+                nextOffset = 1;
+            }
+            // Clusters that earlier processes left running can fill the claimed block.
+            int first = (i < ATTEMPTS_MAX / 2 ? claimedBlock() : randomBlock()) + nextOffset + GAP;
+            nextOffset += GAP + count;
+            if (IntStream.range(first - GAP, first + count).allMatch(FreePorts::isFree)) {
                 return first;
             }
         }
         throw new ClusterException(
-                "No " + count + " consecutive free ports between " + FIRST + " and " + LAST);
+                "Failed to find " + count + " consecutive free ports from " + FIRST);
+    }
+
+    private static int claimedBlock() {
+        for (int i = 0; claim == null && i < ATTEMPTS_MAX; i++) {
+            claim = tryBind(randomBlock());
+        }
+        return claim == null ? randomBlock() : claim.getLocalPort();
+    }
+
+    private static int randomBlock() {
+        return FIRST + ThreadLocalRandom.current().nextInt(BLOCKS) * BLOCK_SIZE;
+    }
+
+    private static @Nullable ServerSocket tryBind(int port) {
+        try {
+            return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+        } catch (IOException taken) {
+            return null;
+        }
     }
 
     private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (IOException taken) {
+        try (ServerSocket socket = tryBind(port)) {
+            return socket != null;
+        } catch (IOException e) {
             return false;
         }
     }

@@ -1,5 +1,6 @@
 package io.waystation.system.server;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.ServerProcess.Launch;
 
 import java.io.File;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
  * every address, so run it in a network namespace where that matters.
  */
 public final class RocketMqProxy implements AutoCloseable {
-    private final int port = Ports.freeRow(2);
+    private final int port = FreePorts.row(2);
     private final ServerProcess process;
 
     /** Starts the proxy in front of a running server, and waits until it is ready. */

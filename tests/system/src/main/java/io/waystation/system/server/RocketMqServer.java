@@ -1,5 +1,6 @@
 package io.waystation.system.server;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.ServerProcess.Launch;
 import io.waystation.system.server.ServerSettings.Flush;
 import io.waystation.system.wire.RawConnection;
@@ -63,7 +64,7 @@ final class RocketMqServer implements MessageServer {
 
     private final Path folder;
     private final ServerSettings settings;
-    private final int nameServerPort = Ports.freeRow(5);
+    private final int nameServerPort = FreePorts.row(5);
 
     /** The broker listens on this port, on the one two below and, for replicas, on the next. */
     private final int brokerPort = nameServerPort + 3;

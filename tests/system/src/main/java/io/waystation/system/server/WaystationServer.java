@@ -1,5 +1,6 @@
 package io.waystation.system.server;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.ServerProcess.Launch;
 
 import org.awaitility.Awaitility;
@@ -38,7 +39,7 @@ final class WaystationServer implements MessageServer {
     private final Path folder;
     private final ServerSettings settings;
     private @Nullable ServerProcess process;
-    private final int nameServerPort = Ports.freeRow(4);
+    private final int nameServerPort = FreePorts.row(4);
 
     /** Leaves room for the VIP port, two below. */
     private final int brokerPort = nameServerPort + 3;

@@ -13,10 +13,10 @@ import io.waystation.client.Waystation;
 import io.waystation.drill.api.ApiClient;
 import io.waystation.drill.api.ApiException;
 import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.Locations;
-import io.waystation.system.server.Ports;
 import io.waystation.system.server.ServerKind;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.body.SubscriptionGroupConfig;
@@ -64,7 +64,7 @@ final class HttpApiTest {
     @BeforeAll
     static void start() throws Exception {
         Map<String, String> settings =
-                Map.of("node.roles", "nameserver,broker", "api.port", "" + Ports.freeRow(1));
+                Map.of("node.roles", "nameserver,broker", "api.port", "" + FreePorts.row(1));
         cluster =
                 LocalCluster.create(
                         DIRECTORY,

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.drill.cluster.SharedLinkKey;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
@@ -19,7 +20,6 @@ import io.waystation.system.release.ConsoleApi;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.Locations;
 import io.waystation.system.server.MessageServer;
-import io.waystation.system.server.Ports;
 import io.waystation.system.server.Prerequisites;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
@@ -246,7 +246,7 @@ final class DisasterRecoveryTest {
     @Tag("full")
     void aFullMirrorDiskIsReportedAndDoesNotHarmThePrimary(@TempDir Path keys) throws Exception {
         SharedLinkKey key = SharedLinkKey.create(keys);
-        int port = Ports.freeRow(2);
+        int port = FreePorts.row(2);
         Path home = ServerKind.WAYSTATION.emptyFolder();
         Optional<SmallDisk> mounted = SmallDisk.over(home.resolve("data"), 400);
         Prerequisites.require(mounted.isPresent(), "needs mount namespaces");

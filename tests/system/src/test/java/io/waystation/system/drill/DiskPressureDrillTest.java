@@ -11,10 +11,10 @@ import io.waystation.client.ProducerOptions;
 import io.waystation.client.Puller;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.MessageServer;
-import io.waystation.system.server.Ports;
 import io.waystation.system.server.Prerequisites;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
@@ -89,7 +89,7 @@ final class DiskPressureDrillTest {
     }
 
     private static MessageServer start(SmallDisk disk, Path home) {
-        int port = Ports.freeRow(2);
+        int port = FreePorts.row(2);
         List<String> settings = new ArrayList<>(FullDiskTest.SMALL);
         settings.addAll(
                 List.of(

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.Locations;
 import io.waystation.system.server.MessageServer;
-import io.waystation.system.server.Ports;
 import io.waystation.system.server.Prerequisites;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
@@ -44,7 +44,7 @@ import java.util.zip.ZipFile;
  * A node that is set up without a browser, as its monitoring and its operator's terminal see it.
  */
 class MonitoredNodeTest {
-    private static final int PORT = Ports.freeRow(2);
+    private static final int PORT = FreePorts.row(2);
     private static final String CONSOLE = "http://127.0.0.1:" + PORT;
     private static final String PROMETHEUS = "127.0.0.1:" + (PORT + 1);
     private static final String PASSWORD = "correct horse 7";
