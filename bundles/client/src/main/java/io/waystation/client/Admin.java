@@ -41,9 +41,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Administration of topics, groups and messages. Every method waits for its answers; what concerns
- * several brokers is asked of one after the other and fails with the first that fails. A change
- * whose answer is missing fails with {@link Failure#UNCERTAIN} and is not tried again. Any thread.
+ * Administers topics, consumer groups and messages. Methods block until they have all responses. An
+ * operation on several brokers contacts them in turn and stops at the first failure. A change
+ * without a response fails with {@link Failure#UNCERTAIN} and is not retried. Thread-safe.
  */
 public final class Admin {
 
@@ -63,8 +63,8 @@ public final class Admin {
     }
 
     /**
-     * What a broker says of itself: RocketMQ's names, and {@code waystation.…} for what it does not
-     * know.
+     * Returns a broker's runtime information: RocketMQ's keys and additional {@code waystation.…}
+     * keys.
      *
      * @param address {@code host:port}
      */
@@ -73,9 +73,8 @@ public final class Admin {
     }
 
     /**
-     * The same, and with it for each topic that is local first, and each zone from which it has
-     * clients, how many messages these have written and read in the last hour: {@code topic@zone}
-     * to the two numbers. Waystation only.
+     * Returns the runtime information with the last hour's local-first traffic: {@code topic@zone}
+     * maps to the numbers of messages written and read. Waystation only.
      *
      * @param address {@code host:port}
      */
@@ -85,9 +84,9 @@ public final class Admin {
     }
 
     /**
-     * The same, and with it who has sent heartbeats in the last 90 seconds: {@code client } and its
-     * id to its address, its access key and what access control has against it, with tabs between
-     * them. Waystation only; nobody while there are no client users.
+     * Returns the runtime information with the clients that sent a heartbeat in the last 90
+     * seconds: {@code client ID} maps to address, access key and access violations, separated by
+     * tabs. Waystation only; lists no clients unless client users exist.
      *
      * @param address {@code host:port}
      */
@@ -111,12 +110,12 @@ public final class Admin {
     }
 
     /**
-     * What the state of a broker group's replica amounts to (topics, groups, offsets, all that
-     * waits): replicas that have applied the same log give the same text. Waystation only; it reads
-     * all of the state.
+     * Returns a digest of a replica's topics, groups, offsets, timers and half messages. Replicas
+     * that have applied the same log return the same digest. Waystation only; reads the entire
+     * state.
      *
      * @param address {@code host:port}
-     * @return empty while the state changes
+     * @return empty while the state is changing
      */
     public String stateDigest(String address) {
         RemotingCommand request =
@@ -139,7 +138,7 @@ public final class Admin {
 
     // --- topics
 
-    /** All topics, those of the system, retries and dead letters too. */
+    /** Returns all topics, including system, retry and dead-letter topics. */
     public List<String> topics() {
         return await(
                 core.nameServers()
@@ -154,9 +153,9 @@ public final class Admin {
     }
 
     /**
-     * The same for somebody who has asked before: brokers only send what has changed since.
+     * Refreshes an earlier result; brokers send only changed settings.
      *
-     * @return what was known, if nothing has
+     * @return the argument if nothing has changed
      */
     public Settings<TopicConfig> topicSettings(Settings<TopicConfig> known) {
         return renewed(known, RequestCode.GET_ALL_TOPIC_CONFIG, TopicConfig::decodeTable);
@@ -183,10 +182,7 @@ public final class Admin {
         return known.isOf(tables) ? known : new Settings<>(tables);
     }
 
-    /**
-     * Makes a topic on every broker group, or changes it. Attributes that it does not name stay as
-     * they are.
-     */
+    /** Creates or updates a topic on every broker group. Omitted attributes keep their values. */
     public void putTopic(TopicConfig topic) {
         putTopic(topic, masters());
     }
@@ -222,7 +218,7 @@ public final class Admin {
     }
 
     /**
-     * Topics of one broker group, whatever others have.
+     * Returns access to the topics of one broker group.
      *
      * @throws WaystationException UNAVAILABLE while it has no master
      */
@@ -258,14 +254,14 @@ public final class Admin {
         }
     }
 
-    /** What is in each queue of a topic. */
+    /** Returns the offset range of each queue of a topic. */
     public Map<MessageQueue, TopicOffset> topicStats(String topic) {
         Map<MessageQueue, TopicOffset> queues = new LinkedHashMap<>();
         topicTables(topic).forEach(table -> queues.putAll(table.queues()));
         return queues;
     }
 
-    /** How many messages are in a topic, and how many come. */
+    /** Returns a topic's message count and incoming rate. */
     public MessageCount topicCount(String topic) {
         return MessageCount.inTopic(topicTables(topic));
     }
@@ -291,7 +287,7 @@ public final class Admin {
         return groups(Settings.unknown()).all();
     }
 
-    /** The same for somebody who has asked before, as {@link #topicSettings(Settings)}. */
+    /** Refreshes an earlier result, like {@link #topicSettings(Settings)}. */
     public Settings<SubscriptionGroupConfig> groups(Settings<SubscriptionGroupConfig> known) {
         return renewed(
                 known,
@@ -299,7 +295,7 @@ public final class Admin {
                 SubscriptionGroupConfig::decodeTable);
     }
 
-    /** Makes a consumer group on every broker group, or changes it. */
+    /** Creates or updates a consumer group on every broker group. */
     public void putGroup(SubscriptionGroupConfig group) {
         ProducerOptions.checkedGroup(group.groupName());
         for (String address : masters()) {
@@ -321,14 +317,14 @@ public final class Admin {
         }
     }
 
-    /** How far a group is in each queue it has an offset in; empty if it is in none. */
+    /** Returns a group's progress in each queue for which it has an offset. */
     public Map<MessageQueue, ConsumeOffset> progress(String group) {
         Map<MessageQueue, ConsumeOffset> queues = new LinkedHashMap<>();
         consumeStats(group).forEach(stats -> queues.putAll(stats.queues()));
         return queues;
     }
 
-    /** How many messages a group has still to consume, and how many it consumes. */
+    /** Returns a group's lag and consumption rate. */
     public MessageCount groupCount(String group) {
         return MessageCount.leftTo(consumeStats(group));
     }
@@ -350,7 +346,7 @@ public final class Admin {
         return all;
     }
 
-    /** The consumer groups that have an offset in a topic, or members who want it. */
+    /** Returns the consumer groups that have an offset in a topic or subscribe to it. */
     public Set<String> consumerGroups(String topic) {
         Set<String> groups = new TreeSet<>();
         for (String address : masters()) {
@@ -386,11 +382,13 @@ public final class Admin {
     }
 
     /**
-     * Has a group go on, in all queues of a topic, at the first message stored at or after a time.
+     * Resets a group's offsets in all queues of a topic to the first message stored at or after a
+     * time.
      *
-     * @param epochMs the time, or -1: behind the last message
+     * @param epochMs the time, or -1 for the end of each queue
      * @return the new offset of each queue
-     * @throws WaystationException REFUSED if members are connected (which would commit their own)
+     * @throws WaystationException REFUSED if members are connected, since they would overwrite the
+     *     offsets
      */
     public Map<MessageQueue, Long> resetOffsets(String group, String topic, long epochMs) {
         if (!members(group).isEmpty()) {
@@ -410,10 +408,10 @@ public final class Admin {
     // --- messages
 
     /**
-     * A message by the broker's id.
+     * Looks up a message by the id that the broker assigned.
      *
-     * @throws WaystationException NOT_FOUND if it is not there (any more)
-     * @throws IllegalArgumentException if this is not such an id
+     * @throws WaystationException NOT_FOUND if it does not exist or has expired
+     * @throws IllegalArgumentException if the id is malformed
      */
     public ReceivedMessage message(String brokerMessageId) {
         return messages.byBrokerId(brokerMessageId);
@@ -424,18 +422,18 @@ public final class Admin {
         return messages.byKey(topic, key, max);
     }
 
-    /** The copies of a message that its sender gave that id (more than one if it was resent). */
+    /** Looks up a message by its producer-assigned id; a resent message can have several copies. */
     public List<ReceivedMessage> messagesById(String topic, String id) {
         return messages.byId(topic, id);
     }
 
     /**
-     * Has a message that was stored once stored again, as a new one: body, flag and time of birth
-     * as they were, and with these properties, by the master that the queue's broker group has now.
+     * Republishes a stored message as a new one on the current master, keeping its body, flag and
+     * born timestamp.
      *
-     * @param group of the producer
-     * @param queue its id below 0: any of that broker group
-     * @param properties all of them, {@code UNIQ_KEY} too
+     * @param group the producer group
+     * @param queue the target; a negative id selects any queue of that broker group
+     * @param properties all properties of the new message, including {@code UNIQ_KEY}
      */
     public void sendAgain(
             String group,
@@ -466,8 +464,7 @@ public final class Admin {
     Set<String> masters() {
         Set<String> masters = cluster().masters();
         if (masters.isEmpty()) {
-            throw new WaystationException(
-                    Failure.UNAVAILABLE, "the name server knows no broker that is a master");
+            throw new WaystationException(Failure.UNAVAILABLE, "the name server knows no master");
         }
         return masters;
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Options of a client. Set before {@link Waystation#connect}, not changed after. */
+/** Client options. Not thread-safe; do not change them after {@link Waystation#connect}. */
 public final class ClientOptions {
 
     private final List<String> nameServers;
@@ -51,8 +51,8 @@ public final class ClientOptions {
     }
 
     /**
-     * Name of this client among the members of its groups; no two may share it. Default: address,
-     * process id and chance.
+     * Sets the client id, which must be unique within its groups. Default: address, process id and
+     * a random suffix.
      */
     public ClientOptions clientId(String id) {
         if (id.isEmpty()) {
@@ -62,25 +62,25 @@ public final class ClientOptions {
         return this;
     }
 
-    /** How long to wait for a connection; default 1,000 ms. */
+    /** Sets the connect timeout; default 1,000 ms. */
     public ClientOptions connectTimeoutMs(int ms) {
         connectTimeoutMs = positive(ms, "connectTimeoutMs");
         return this;
     }
 
-    /** How long to wait for the answer to a request that is not a send; default 3,000 ms. */
+    /** Sets the timeout of requests other than sends; default 3,000 ms. */
     public ClientOptions callTimeoutMs(int ms) {
         callTimeoutMs = positive(ms, "callTimeoutMs");
         return this;
     }
 
-    /** How often routes are asked for when nothing fails; default 30,000 ms. */
+    /** Sets the route refresh interval; default 30,000 ms. Failures refresh routes immediately. */
     public ClientOptions routeRefreshMs(int ms) {
         routeRefreshMs = positive(ms, "routeRefreshMs");
         return this;
     }
 
-    /** How often brokers are told of this client's groups; default 30,000 ms. */
+    /** Sets the heartbeat interval; default 30,000 ms. */
     public ClientOptions heartbeatMs(int ms) {
         heartbeatMs = positive(ms, "heartbeatMs");
         return this;
@@ -105,9 +105,9 @@ public final class ClientOptions {
     }
 
     /**
-     * The same where keys change while the client runs.
+     * Sets credentials that can change while the client runs.
      *
-     * @param keys asked for each request, by any thread; must not block
+     * @param keys called for each request, on any thread; must not block
      */
     public ClientOptions credentials(Supplier<Optional<Credentials>> keys) {
         credentials = keys;

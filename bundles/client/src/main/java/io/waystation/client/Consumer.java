@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A member of a consumer group: has its listener called with the messages of the queues that are
- * its share, until it is closed. Members of RocketMQ's own clients can be in the same group.
+ * A member of a consumer group. It passes the messages of its assigned queues to a listener until
+ * it is closed, and can share a group with RocketMQ clients. Thread-safe.
  */
 public final class Consumer implements AutoCloseable {
 
@@ -73,14 +73,14 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** The queues that are this member's now. */
+    /** Returns the queues currently assigned to this member. */
     public Set<MessageQueue> assignment() {
         return queues.assignment();
     }
 
     /**
-     * Waits for listeners that run ({@link ConsumerOptions#closeTimeoutMs}), commits the offsets
-     * and leaves the group. Messages pulled and not delivered go to other members. Not from a
+     * Waits for running listeners ({@link ConsumerOptions#closeTimeoutMs}), commits the offsets and
+     * leaves the group. Prefetched messages go to other members. Must not be called from a
      * listener.
      */
     @Override

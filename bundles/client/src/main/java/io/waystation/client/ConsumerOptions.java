@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Options of a consumer. Set before {@link Waystation#consumer}, not changed after. */
+/** Consumer options. Not thread-safe; do not change them after {@link Waystation#consumer}. */
 public final class ConsumerOptions {
 
     private static final int MIB = 1024 * 1024;
@@ -35,9 +35,9 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Options with defaults; there has to be a subscription, too.
+     * Returns default options, to which at least one subscription must be added.
      *
-     * @throws IllegalArgumentException if no group can have that name
+     * @throws IllegalArgumentException if the group name is invalid
      */
     public static ConsumerOptions group(String group) {
         return new ConsumerOptions(ProducerOptions.checkedGroup(group));
@@ -49,8 +49,8 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Subscribes to the messages of a topic that have one of some tags. All members of a group have
-     * to subscribe to the same.
+     * Subscribes to the messages of a topic that have one of the tags. All members of a group must
+     * use the same subscription.
      *
      * @param tags {@code *}, or tags joined by {@code ||}
      */
@@ -78,8 +78,8 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Every member gets every message. Offsets are kept while it runs; where each start begins is
-     * {@link #startFrom}. Default: each message goes to one member of the group.
+     * Delivers every message to every member. Offsets are kept in memory, so each run starts at
+     * {@link #startFrom}. Default: each message goes to one member.
      */
     public ConsumerOptions broadcasting() {
         broadcasting = true;
@@ -87,11 +87,10 @@ public final class ConsumerOptions {
     }
 
     /**
-     * The same, and this member goes on where it stopped.
+     * Delivers every message to every member, and persists this member's offsets.
      *
-     * @param offsets file of this member alone, made when it is not there. Written as often as
-     *     {@link #commitMs} says and at the close; what was consumed since then comes again after a
-     *     crash
+     * @param offsets a file for this member only, created if missing. It is written every {@link
+     *     #commitMs} and on close; later messages are redelivered after a crash
      */
     public ConsumerOptions broadcasting(Path offsets) {
         offsetFile = offsets.toAbsolutePath();
@@ -99,8 +98,8 @@ public final class ConsumerOptions {
     }
 
     /**
-     * The messages of a queue one after the other, by one member of the group at a time; one that
-     * fails is tried again before the next is. Default: in any order.
+     * Delivers each queue's messages in order, to one member at a time. A failed message is retried
+     * before the next. Default: unordered.
      */
     public ConsumerOptions ordered() {
         ordered = true;
@@ -113,62 +112,61 @@ public final class ConsumerOptions {
         return this;
     }
 
-    /** The most listener calls at the same time; default 16. */
+    /** Sets the maximum number of concurrent listener calls; default 16. */
     public ConsumerOptions threads(int count) {
         threads = ClientOptions.positive(count, "threads");
         return this;
     }
 
-    /** How often a message is delivered before it goes to the dead letters; default 17. */
+    /** Sets the maximum number of deliveries before a message is dead-lettered; default 17. */
     public ConsumerOptions maxAttempts(int count) {
         maxAttempts = ClientOptions.positive(count, "maxAttempts");
         return this;
     }
 
     /**
-     * Bytes of messages that wait for the listener, overheads included, shared among the queues;
-     * each queue can exceed its share by one answer ({@link #pullBytes}). Default 64 MiB.
+     * Sets the size of the prefetch buffer, including overhead. The queues share it, and each can
+     * exceed its share by one response ({@link #pullBytes}). Default 64 MiB.
      */
     public ConsumerOptions bufferBytes(int bytes) {
         bufferBytes = ClientOptions.positive(bytes, "bufferBytes");
         return this;
     }
 
-    /** The most messages in one answer; default 256. */
+    /** Sets the maximum number of messages per pull response; default 256. */
     public ConsumerOptions pullMessages(int count) {
         pullMessages = ClientOptions.positive(count, "pullMessages");
         return this;
     }
 
-    /** The most bytes in one answer, if it has more than one message; default 1 MiB. */
+    /** Sets the maximum size of a pull response with more than one message; default 1 MiB. */
     public ConsumerOptions pullBytes(int bytes) {
         pullBytes = ClientOptions.positive(bytes, "pullBytes");
         return this;
     }
 
-    /** How often offsets are committed; default 5,000 ms. */
+    /** Sets the offset commit interval; default 5,000 ms. */
     public ConsumerOptions commitMs(int ms) {
         commitMs = ClientOptions.positive(ms, "commitMs");
         return this;
     }
 
-    /** How often queues are shared out again when nobody says so; default 20,000 ms. */
+    /** Sets the interval of periodic rebalances; default 20,000 ms. */
     public ConsumerOptions rebalanceMs(int ms) {
         rebalanceMs = ClientOptions.positive(ms, "rebalanceMs");
         return this;
     }
 
     /**
-     * How long a failed message of an ordered consumer waits before it is tried again, and one that
-     * the broker would not take back; default 1,000 ms. Others come back when the broker says: 10
-     * s, then later and later.
+     * Sets the local retry delay, for ordered consumers and failed send-backs; default 1,000 ms.
+     * Other retries use the broker's backoff, which starts at 10 s.
      */
     public ConsumerOptions redeliverMs(int ms) {
         redeliverMs = ClientOptions.positive(ms, "redeliverMs");
         return this;
     }
 
-    /** How long a close waits for listeners that run; default 10,000 ms. */
+    /** Sets how long closing waits for running listeners; default 10,000 ms. */
     public ConsumerOptions closeTimeoutMs(int ms) {
         closeTimeoutMs = ClientOptions.positive(ms, "closeTimeoutMs");
         return this;

@@ -22,16 +22,16 @@ package io.waystation.client;
  * </table>
  */
 public enum Failure {
-    /** The request cannot be served as it is: bad, not permitted, not supported. */
+    /** The request is invalid, not permitted or not supported. */
     REFUSED,
     /** The topic, group or message does not exist. */
     NOT_FOUND,
-    /** There is no route, no connection, or no broker that serves. */
+    /** There is no route, connection or available broker. */
     UNAVAILABLE,
-    /** The broker is busy, or a bound of this client is reached. */
+    /** The broker is busy, or a limit of this client is reached. */
     OVERLOADED,
-    /** It was sent, and no answer came that says what became of it. */
+    /** The request was sent, but its outcome is unknown. */
     UNCERTAIN,
-    /** Closed by its owner. */
+    /** The client, producer or consumer is closed. */
     CLOSED
 }

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Topics of one broker group, and who consumes them there, by the master that it had when this was
- * made; otherwise as {@link Admin}. Any thread.
+ * Administers the topics and consumer groups of one broker group, through the master at the time of
+ * creation. Fails like {@link Admin}. Thread-safe.
  */
 public final class GroupTopics {
 
@@ -72,7 +72,7 @@ public final class GroupTopics {
                 Optional.empty());
     }
 
-    /** Makes a consumer group, or changes it, here alone. */
+    /** Creates or updates a consumer group on this broker group only. */
     public void put(SubscriptionGroupConfig consumerGroup) {
         admin.change(
                 master,
@@ -85,7 +85,7 @@ public final class GroupTopics {
         return queues(topic).values().stream().mapToLong(TopicOffset::messageCount).sum();
     }
 
-    /** How many messages of a topic a consumer group has still to consume. */
+    /** Returns a consumer group's lag in a topic, in messages. */
     public long backlog(String consumerGroup, String topic) {
         Map<MessageQueue, ConsumeOffset> progress =
                 Admin.orIfAbsent(
@@ -130,10 +130,9 @@ public final class GroupTopics {
     }
 
     /**
-     * How many messages wait for their time, or for the end of their transaction, to come to a
-     * topic. Waystation only.
+     * Returns the number of scheduled and half messages for a topic. Waystation only.
      *
-     * @return -1 when so many wait in all that it was not found out
+     * @return -1 if the group has too many to count
      */
     public long waiting(String topic) {
         return admin.ask(

@@ -13,10 +13,10 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A message to send. Immutable: each {@code with} gives a changed copy. */
+/** A message to send. Immutable: each {@code with} method returns a modified copy. */
 public final class Message {
 
-    /** What brokers take for all properties together, in bytes. */
+    /** The brokers' limit on the total size of the properties, in bytes. */
     static final int PROPERTIES_BYTES_MAX = Short.MAX_VALUE;
 
     private static final int DELAY_LEVEL_MAX = 18;
@@ -38,9 +38,9 @@ public final class Message {
     }
 
     /**
-     * A message with a copy of that body.
+     * Creates a message with a copy of the body.
      *
-     * @throws IllegalArgumentException if no topic can have that name
+     * @throws IllegalArgumentException if the topic name is invalid
      */
     public static Message of(String topic, byte[] body) {
         String problem = Names.topicProblem(topic);
@@ -55,12 +55,12 @@ public final class Message {
         return of(topic, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** With the tag by which consumers filter. */
+    /** Returns a copy with a tag, by which consumers can filter. */
     public Message withTag(String tag) {
         return with(PropertyName.TAGS, tag);
     }
 
-    /** With one more key by which it can be found; a key has no space in it. */
+    /** Returns a copy with an additional lookup key, which must not contain spaces. */
     public Message withKey(String key) {
         if (key.isEmpty() || key.indexOf(' ') >= 0) {
             throw new IllegalArgumentException(
@@ -71,8 +71,8 @@ public final class Message {
     }
 
     /**
-     * With a key whose messages keep their order: all go to the same queue, one request after the
-     * other. The order holds per producer, and while the number of the topic's queues stays.
+     * Returns a copy with an ordering key. Messages with the same key go to the same queue in
+     * order. Order is guaranteed per producer, while the topic's queue count is unchanged.
      */
     public Message withOrderingKey(String key) {
         Message message = with(PropertyName.SHARDING_KEY, key);
@@ -80,8 +80,8 @@ public final class Message {
     }
 
     /**
-     * With a delay, one of RocketMQ's levels: 1 s, 5 s, 10 s, 30 s, 1 to 10 min, 20 min, 30 min, 1
-     * h, 2 h.
+     * Returns a copy with a RocketMQ delay level: 1 s, 5 s, 10 s, 30 s, 1 to 10 min, 20 min, 30
+     * min, 1 h, 2 h.
      *
      * @param level 1 to 18
      */
@@ -92,16 +92,19 @@ public final class Message {
         return with(PropertyName.DELAY, Integer.toString(level));
     }
 
-    /** With a time before which it is not delivered, epoch ms; one in the past delays nothing. */
+    /**
+     * Returns a copy that is delivered no earlier than a time, in epoch ms. A past time means no
+     * delay.
+     */
     public Message withDeliveryTime(long epochMs) {
         return with(PropertyName.TIMER_DELIVER_MS, Long.toString(epochMs));
     }
 
     /**
-     * With a property of yours.
+     * Returns a copy with a user property.
      *
-     * @throws IllegalArgumentException if the name is empty, one that the protocol uses, or if name
-     *     or value have the characters 1 or 2 in them
+     * @throws IllegalArgumentException if the name is empty or reserved, or if name or value
+     *     contains U+0001 or U+0002
      */
     public Message withProperty(String name, String value) {
         if (PropertyName.isReserved(name)) {
@@ -136,7 +139,7 @@ public final class Message {
         return body.length;
     }
 
-    /** All properties, those of the protocol too; not to be changed. */
+    /** Returns a read-only view of all properties, including protocol properties. */
     public Map<String, String> properties() {
         return Collections.unmodifiableMap(properties);
     }

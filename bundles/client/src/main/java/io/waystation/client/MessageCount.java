@@ -8,7 +8,7 @@ import io.waystation.wire.body.TopicStatsTable;
 import java.util.List;
 
 /**
- * Messages of a topic that are there and come, or of a consumer group that are left and go.
+ * The size and incoming rate of a topic, or the lag and consumption rate of a consumer group.
  * Immutable.
  */
 public final class MessageCount {
@@ -51,12 +51,12 @@ public final class MessageCount {
         return new MessageCount(messages, perSecond);
     }
 
-    /** In a topic; of a group those that it has still to consume. */
+    /** Returns the topic's message count, or the group's lag. */
     public long messages() {
         return messages;
     }
 
-    /** So many are stored in a topic, or consumed by a group, on the average of ten seconds. */
+    /** Returns the messages stored or consumed per second, averaged over ten seconds. */
     public double perSecond() {
         return perSecond;
     }

@@ -1,14 +1,13 @@
 package io.waystation.client;
 
-/** What a consumer does with messages. Called by as many threads as the consumer has. */
+/** Processes a consumer's messages. Called concurrently on the consumer's threads. */
 @FunctionalInterface
 public interface MessageListener {
 
     /**
-     * Returning says that the message is consumed. Throwing says that it is not: it is delivered
-     * again later, at most {@link ConsumerOptions#maxAttempts} times, then it goes to the group's
-     * dead letters. (A broadcasting consumer has no second try: what throws is logged and passed
-     * over.)
+     * Processes a message; returning acknowledges it. After an exception it is redelivered, up to
+     * {@link ConsumerOptions#maxAttempts} deliveries, and then dead-lettered. A broadcasting
+     * consumer logs the exception and skips the message.
      */
     void onMessage(ReceivedMessage message) throws Exception;
 }

@@ -87,14 +87,13 @@ public final class PopConsumer implements AutoCloseable {
     }
 
     /**
-     * Asks for messages, at brokers in turn, until one has some or the time is over. A broker that
-     * cannot be asked is passed by.
+     * Polls the brokers in turn until one has messages or the timeout expires. Skips unreachable
+     * brokers.
      *
-     * @param messagesMax at least 1; a Waystation node gives at most 256, RocketMQ 32
-     * @param waitMs how long to wait where there is no message, or no broker that serves; 0: each
-     *     broker is asked once
-     * @return empty if there was none
-     * @throws WaystationException if no broker could be asked
+     * @param messagesMax at least 1; Waystation returns at most 256, RocketMQ 32
+     * @param waitMs how long to wait for a message or an available broker; 0 polls each broker once
+     * @return empty if there was no message
+     * @throws WaystationException if no broker was reachable
      */
     public List<PoppedMessage> pop(int messagesMax, long waitMs) {
         ClientOptions.positive(messagesMax, "messagesMax");
@@ -201,20 +200,20 @@ public final class PopConsumer implements AutoCloseable {
     }
 
     /**
-     * The message is consumed.
+     * Acknowledges a message.
      *
-     * @throws WaystationException NOT_FOUND if it is no longer this consumer's: its time was over,
-     *     and it has come again or will
+     * @throws WaystationException NOT_FOUND if its invisibility has expired, so that it is
+     *     redelivered
      */
     public void acknowledge(PoppedMessage message) {
         await(calls.acknowledge(message));
     }
 
     /**
-     * The messages are consumed, told in one request to each broker. Those that are no longer this
-     * consumer's are passed over, and come again.
+     * Acknowledges messages with one request per broker. Those whose invisibility has expired are
+     * skipped and redelivered.
      *
-     * @throws WaystationException if a broker did not take it; others may have
+     * @throws WaystationException if a request failed; others may have succeeded
      */
     public void acknowledge(Collection<PoppedMessage> messages) {
         for (CompletableFuture<Void> told : calls.acknowledge(messages)) {
@@ -229,22 +228,22 @@ public final class PopConsumer implements AutoCloseable {
     }
 
     /**
-     * Gives a message another time from now on, for one that takes long.
+     * Restarts a message's invisibility period, for long processing.
      *
-     * @return the same message with its new receipt, with which the old one has no meaning any more
-     * @throws WaystationException NOT_FOUND if it is no longer this consumer's
+     * @return the message with a new receipt, which invalidates the old one
+     * @throws WaystationException NOT_FOUND if its invisibility has expired
      */
     public PoppedMessage changeInvisible(PoppedMessage message, long invisibleMs) {
         return await(calls.changeInvisible(message, invisibleMs));
     }
 
     /**
-     * The message could not be consumed: it comes again, at this or another member, as one more
-     * attempt; after too many it goes to the group's dead letters.
+     * Requests redelivery to any member. This counts as an attempt; after too many the message is
+     * dead-lettered.
      *
-     * @param delayMs from now on; not before
-     * @throws WaystationException NOT_FOUND if it is no longer this consumer's: it comes again
-     *     anyhow
+     * @param delayMs the minimum delay
+     * @throws WaystationException NOT_FOUND if its invisibility has expired, so that it is
+     *     redelivered anyway
      */
     public void retry(PoppedMessage message, long delayMs) {
         changeInvisible(message, delayMs);
@@ -260,7 +259,9 @@ public final class PopConsumer implements AutoCloseable {
         return Failures.await(future, core.options().awaitMs());
     }
 
-    /** Asks for no more. Messages that are not acknowledged come again when their time is over. */
+    /**
+     * Closes the consumer. Unacknowledged messages are redelivered when their invisibility expires.
+     */
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {

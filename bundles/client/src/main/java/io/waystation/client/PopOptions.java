@@ -5,7 +5,9 @@ import io.waystation.wire.body.SubscriptionData;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Options of a consumer by POP. Set before {@link Waystation#popConsumer}, not changed after. */
+/**
+ * POP consumer options. Not thread-safe; do not change them after {@link Waystation#popConsumer}.
+ */
 public final class PopOptions {
 
     private final String group;
@@ -18,9 +20,9 @@ public final class PopOptions {
     }
 
     /**
-     * Options with defaults; there has to be a subscription, too.
+     * Returns default options, to which at least one subscription must be added.
      *
-     * @throws IllegalArgumentException if no group can have that name
+     * @throws IllegalArgumentException if the group name is invalid
      */
     public static PopOptions group(String group) {
         return new PopOptions(ProducerOptions.checkedGroup(group));
@@ -32,8 +34,8 @@ public final class PopOptions {
     }
 
     /**
-     * Subscribes to the messages of a topic that have one of some tags. Others are passed by for
-     * the whole group: all its members have to subscribe to the same.
+     * Subscribes to the messages of a topic that have one of the tags. Other messages are skipped
+     * for the whole group, so all members must use the same subscription.
      *
      * @param tags {@code *}, or tags joined by {@code ||}
      */
@@ -52,10 +54,10 @@ public final class PopOptions {
     }
 
     /**
-     * Where a group begins that has not popped from a queue before; default: the latest. Brokers
-     * begin with the first message of a topic that is young, wherever the group wants to begin.
+     * Sets where the group starts in a queue that it has not read; default: the latest message. In
+     * a recently created topic, brokers always start at the first message.
      *
-     * @throws IllegalArgumentException if it is a time, which POP does not know
+     * @throws IllegalArgumentException for a timestamp, which POP does not support
      */
     public PopOptions startFrom(StartFrom start) {
         if (start.timeMs() >= 0) {
@@ -67,8 +69,8 @@ public final class PopOptions {
     }
 
     /**
-     * How long nobody else sees a popped message; one that is not acknowledged within that time
-     * comes again. Default 60,000 ms; brokers have bounds of their own.
+     * Sets how long a popped message is hidden from other consumers; it is redelivered unless
+     * acknowledged by then. Default 60,000 ms; brokers impose their own limits.
      */
     public PopOptions invisibleMs(int ms) {
         invisibleMs = ClientOptions.positive(ms, "invisibleMs");

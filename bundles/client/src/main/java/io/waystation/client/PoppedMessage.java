@@ -2,7 +2,7 @@ package io.waystation.client;
 
 import io.waystation.wire.message.PopCheck;
 
-/** A message that is this consumer's for a time. Immutable. */
+/** A message that is hidden from other consumers for a limited time. Immutable. */
 public final class PoppedMessage {
 
     private final ReceivedMessage message;
@@ -17,15 +17,15 @@ public final class PoppedMessage {
         return message;
     }
 
-    /** When it was popped, or its time last changed, by the broker's clock, epoch ms. */
+    /**
+     * Returns when it was popped or its invisibility last changed, in epoch ms by the broker's
+     * clock.
+     */
     public long poppedAtMs() {
         return receipt.popTimeMs();
     }
 
-    /**
-     * Until when nobody else sees it, by the broker's clock, epoch ms. From then on it comes again
-     * unless it is acknowledged.
-     */
+    /** Returns when its invisibility expires, in epoch ms by the broker's clock. */
     public long invisibleUntilMs() {
         return poppedAtMs() + receipt.invisibleMs();
     }

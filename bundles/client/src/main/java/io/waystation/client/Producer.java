@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Sends messages. Those without an ordering key go to any queue of their topic, many together where
- * many are sent; those with one keep their order. Any thread.
+ * Sends messages, batching them under load. Messages with an ordering key keep their order; others
+ * go to any queue of their topic. Thread-safe.
  */
 public final class Producer implements AutoCloseable {
 
@@ -53,9 +53,9 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Sends a message and waits for the answer, until the deadline.
+     * Sends a message and waits for the response, up to the timeout.
      *
-     * @throws WaystationException if it is not known to be stored
+     * @throws WaystationException if the message is not known to be stored
      */
     public SendReceipt send(Message message) {
         PendingSend send = enqueue(message, true);
@@ -65,11 +65,12 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Sends a message. Blocks only while the buffer is full (see {@link ProducerOptions#whenFull}),
-     * and, for the first ordered message of a topic, until its route is known.
+     * Sends a message asynchronously. Blocks only while the buffer is full (see {@link
+     * ProducerOptions#whenFull}), and to fetch the route for a topic's first ordered message.
      *
-     * @return completed on a thread of callbacks, at the latest 100 ms after the deadline
-     * @throws WaystationException if the message was not even taken: buffer full, closed, refused
+     * @return a future that completes on a callback thread, at most 100 ms after the timeout
+     * @throws WaystationException if the message is invalid, the buffer is full or the producer is
+     *     closed
      */
     public CompletableFuture<SendReceipt> sendAsync(Message message) {
         return enqueue(message, false).future;
@@ -196,11 +197,11 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Takes a delayed message back that waits for its time: nobody will receive it.
+     * Cancels a scheduled message.
      *
-     * @param recallHandle from {@link SendReceipt#recallHandle}, also of another producer
-     * @throws WaystationException {@link Failure#REFUSED} if it does not wait any more
-     * @throws IllegalArgumentException if this is no such handle
+     * @param recallHandle from {@link SendReceipt#recallHandle}, of any producer
+     * @throws WaystationException {@link Failure#REFUSED} if it was already delivered or recalled
+     * @throws IllegalArgumentException if the handle is malformed
      */
     public void recall(String recallHandle) {
         RecallHandle handle;
@@ -224,10 +225,10 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Sends what lingers and waits until everything that was sent before is answered and its
-     * callbacks have run. Not from a callback.
+     * Sends buffered messages and waits for all earlier sends and their callbacks. Must not be
+     * called from a callback.
      *
-     * @return false if that took longer than the deadline of a send
+     * @return false if that exceeded the send timeout
      */
     public boolean flush() {
         lanes.values().forEach(lane -> lane.flush(true));
@@ -246,7 +247,7 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    /** Takes no more messages and waits for those under way, as {@link #flush} does. */
+    /** Rejects further messages and waits for those in flight, like {@link #flush}. */
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {

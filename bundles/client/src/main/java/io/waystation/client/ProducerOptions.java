@@ -4,7 +4,7 @@ import io.waystation.wire.message.Names;
 
 import java.util.concurrent.TimeUnit;
 
-/** Options of a producer. Set before {@link Waystation#producer}, not changed after. */
+/** Producer options. Not thread-safe; do not change them after {@link Waystation#producer}. */
 public final class ProducerOptions {
 
     /** What a send does when the producer's buffer is full. */
@@ -33,10 +33,10 @@ public final class ProducerOptions {
     }
 
     /**
-     * Options with defaults.
+     * Returns default options.
      *
-     * @param group name under which brokers know all producers of this kind
-     * @throws IllegalArgumentException if no group can have that name
+     * @param group the producer group
+     * @throws IllegalArgumentException if the group name is invalid
      */
     public static ProducerOptions group(String group) {
         return new ProducerOptions(checkedGroup(group));
@@ -50,14 +50,14 @@ public final class ProducerOptions {
         return group;
     }
 
-    /** The deadline of a send, waiting and all tries included; default 5,000 ms. */
+    /** Sets the total timeout of a send, including queueing and retries; default 5,000 ms. */
     public ProducerOptions timeoutMs(int ms) {
         timeoutMs = ClientOptions.positive(ms, "timeoutMs");
         return this;
     }
 
     /**
-     * How long one try waits for its answer, so that a broker that hangs leaves time for another;
+     * Sets the timeout of one attempt, so that an unresponsive broker leaves time for a retry;
      * default 2,000 ms.
      */
     public ProducerOptions attemptTimeoutMs(int ms) {
@@ -66,8 +66,8 @@ public final class ProducerOptions {
     }
 
     /**
-     * How long a message waits for others to travel with; default 0: it leaves at once, and
-     * messages travel together that come while requests are under way.
+     * Sets how long a message waits to be batched; default 0, which batches only messages that
+     * arrive while requests are in flight.
      */
     public ProducerOptions lingerMs(int ms) {
         if (ms < 0) {
@@ -77,19 +77,19 @@ public final class ProducerOptions {
         return this;
     }
 
-    /** The most bytes in one request, if it has more than one message; default 256 KiB. */
+    /** Sets the maximum size of a request with more than one message; default 256 KiB. */
     public ProducerOptions batchBytes(int bytes) {
         batchBytes = ClientOptions.positive(bytes, "batchBytes");
         return this;
     }
 
-    /** The most messages in one request; default 1,024; 1: every message travels alone. */
+    /** Sets the maximum number of messages per request; default 1,024. 1 disables batching. */
     public ProducerOptions batchMessages(int count) {
         batchMessages = ClientOptions.positive(count, "batchMessages");
         return this;
     }
 
-    /** The most bytes that wait or are under way, overheads included; default 64 MiB. */
+    /** Sets the limit on queued and in-flight bytes, including overhead; default 64 MiB. */
     public ProducerOptions bufferBytes(int bytes) {
         bufferBytes = ClientOptions.positive(bytes, "bufferBytes");
         return this;
@@ -101,15 +101,16 @@ public final class ProducerOptions {
         return this;
     }
 
-    /** The longest body taken; default 4 MiB, the default of brokers. */
+    /** Sets the maximum body size; default 4 MiB, like the brokers' default. */
     public ProducerOptions messageBytesMax(int bytes) {
         messageBytesMax = ClientOptions.positive(bytes, "messageBytesMax");
         return this;
     }
 
     /**
-     * Whether a message is sent again when no answer says what became of it; default true: it is
-     * stored at least once. False: at most once, and the send fails with {@link Failure#UNCERTAIN}.
+     * Sets whether a send with an unknown outcome is retried. True, the default, gives
+     * at-least-once storage. False gives at-most-once, and the send fails with {@link
+     * Failure#UNCERTAIN}.
      */
     public ProducerOptions resendUncertain(boolean resend) {
         resendUncertain = resend;

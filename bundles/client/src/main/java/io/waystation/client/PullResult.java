@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The answer to a pull. Immutable. */
+/** The response to a pull. Immutable. */
 public final class PullResult {
 
     private final List<ReceivedMessage> messages;
@@ -50,12 +50,15 @@ public final class PullResult {
         return new PullResult(messages, moved, header);
     }
 
-    /** Ascending by offset; empty if there is none that the subscription wants. */
+    /** Returns the matching messages in offset order. */
     public List<ReceivedMessage> messages() {
         return messages;
     }
 
-    /** True if there is nothing at the offset asked for and {@link #nextOffset} is the nearest. */
+    /**
+     * Returns whether the requested offset was out of range; {@link #nextOffset} is then the
+     * nearest valid one.
+     */
     public boolean offsetMoved() {
         return offsetMoved;
     }
@@ -65,12 +68,12 @@ public final class PullResult {
         return nextOffset;
     }
 
-    /** The first message there is. */
+    /** Returns the offset of the queue's oldest message. */
     public long minOffset() {
         return minOffset;
     }
 
-    /** The next message to be written. */
+    /** Returns the offset that the queue's next message will get. */
     public long maxOffset() {
         return maxOffset;
     }

@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads queues one by one, at any place, for applications that keep offsets themselves or commit
- * them for a group. Holds nothing; every method waits for its answer. Any thread.
+ * Reads queues at explicit offsets, for applications that manage their own. Holds no resources;
+ * methods block for the response. Thread-safe.
  */
 public final class Puller {
 
@@ -31,11 +31,11 @@ public final class Puller {
     }
 
     /**
-     * Messages from an offset on.
+     * Reads messages starting at an offset.
      *
      * @param tags {@code *}, or tags joined by {@code ||}
-     * @param messagesMax at least 1; brokers have a bound of their own
-     * @param waitMs how long to wait for a message where there is none; 0: not at all
+     * @param messagesMax at least 1; brokers impose their own limit
+     * @param waitMs the long-poll timeout; 0 returns immediately
      */
     public PullResult pull(
             MessageQueue queue, long offset, String tags, int messagesMax, long waitMs) {
@@ -49,12 +49,12 @@ public final class Puller {
                 waitMs + core.options().awaitMs());
     }
 
-    /** The offset of the group's next message there, if it has one. */
+    /** Returns the group's committed offset, if any. */
     public OptionalLong committed(MessageQueue queue) {
         return await(calls.committed(group, queue));
     }
 
-    /** Sets the offset of the group's next message there. */
+    /** Commits the offset of the next message that the group will consume. */
     public void commit(MessageQueue queue, long offset) {
         Failures.await(calls.commit(group, queue, offset), core.options().awaitMs());
     }

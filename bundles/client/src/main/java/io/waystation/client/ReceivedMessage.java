@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
-/** A message as it is stored. Immutable; properties are decoded when asked for. */
+/** A stored message. Immutable; properties are decoded lazily. */
 public final class ReceivedMessage {
 
     /** What a message costs in memory beside its bytes, about. */
@@ -59,7 +59,7 @@ public final class ReceivedMessage {
         properties = ByteBuffer.wrap(bytes(stored.propertiesBytes()));
     }
 
-    /** A copy of what is under the view; which broker group it was read from is not in it. */
+    /** Copies the message from a view. The copy does not know its broker group. */
     public static ReceivedMessage of(StoredMessage stored) {
         return new ReceivedMessage(stored, new MessageQueue(stored.topic(), "", stored.queueId()));
     }
@@ -103,15 +103,15 @@ public final class ReceivedMessage {
         return queue;
     }
 
-    /** Its place in that queue. */
+    /** Returns its offset in the queue. */
     public long offset() {
         return offset;
     }
 
     /**
-     * The body, decompressed; not to be changed.
+     * Returns the decompressed body, which the caller must not modify.
      *
-     * @throws WaystationException if it is compressed by something other than zlib, or damaged
+     * @throws WaystationException if it is corrupt or uses a compression other than zlib
      */
     public byte[] body() {
         return (sysFlag & SysFlag.COMPRESSED) == 0 ? storedBody : inflated();
@@ -122,7 +122,9 @@ public final class ReceivedMessage {
         return new String(body(), StandardCharsets.UTF_8);
     }
 
-    /** The id that its sender gave it, the same in every copy; the broker's id if there is none. */
+    /**
+     * Returns the producer-assigned id, which resends keep, or the broker's id if there is none.
+     */
     public String id() {
         String unique = property(PropertyName.UNIQ_KEY);
         return unique == null ? brokerMessageId() : unique;
@@ -157,7 +159,7 @@ public final class ReceivedMessage {
         return MessageProperties.toMap(properties);
     }
 
-    /** When its sender made it, by the sender's clock; epoch ms. */
+    /** Returns the creation time, in epoch ms by the producer's clock. */
     public long bornAtMs() {
         return bornAtMs;
     }

@@ -4,16 +4,16 @@ import io.waystation.wire.body.MessageQueue;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the broker answered to a send: the message is stored. Immutable. */
+/** The acknowledgement of a stored message. Immutable. */
 public final class SendReceipt {
 
-    /** How safely it is stored. */
+    /** The durability of a stored message. */
     public enum Safety {
-        /** As the broker group promises. */
+        /** Stored with the broker group's full guarantee. */
         STORED,
-        /** Stored; the disk was not heard of in time. */
+        /** Stored, but the disk flush timed out. */
         FLUSH_DISK_TIMEOUT,
-        /** Stored on the master; the slaves were not heard of in time. */
+        /** Stored on the master, but replication timed out. */
         FLUSH_SLAVE_TIMEOUT,
         /** Stored on the master; there is no slave. */
         SLAVE_NOT_AVAILABLE
@@ -61,7 +61,7 @@ public final class SendReceipt {
         return queue;
     }
 
-    /** The message's place in its queue. */
+    /** Returns the message's offset in its queue. */
     public long offset() {
         return offset;
     }
@@ -70,20 +70,20 @@ public final class SendReceipt {
         return safety;
     }
 
-    /** How many times it was tried: 1 or more. */
+    /** Returns the number of attempts, at least 1. */
     public int attempts() {
         return attempts;
     }
 
-    /** True if it was sent again although the time before may have succeeded: it may be doubled. */
+    /**
+     * Returns whether an attempt with an unknown outcome was retried, so that a duplicate may
+     * exist.
+     */
     public boolean resent() {
         return resent;
     }
 
-    /**
-     * By which {@link Producer#recall} takes the message back; null if it does not wait for its
-     * time.
-     */
+    /** Returns the handle for {@link Producer#recall}, or null if the message is not scheduled. */
     public @Nullable String recallHandle() {
         return recallHandle;
     }

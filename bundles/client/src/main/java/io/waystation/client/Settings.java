@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Settings of all topics, or of all consumer groups, as the masters had them when they were asked.
- * Who has them is only sent what has changed since. Immutable.
+ * A versioned snapshot of the settings of all topics or consumer groups, which can be refreshed
+ * incrementally. Immutable.
  */
 public final class Settings<T> {
 
@@ -32,7 +32,7 @@ public final class Settings<T> {
         byMaster.values().forEach(table -> table.entries.forEach(all::putIfAbsent));
     }
 
-    /** Of somebody who has not asked yet. */
+    /** Returns an empty snapshot for the first request. */
     public static <T> Settings<T> unknown() {
         return new Settings<>(Collections.emptyMap());
     }

@@ -16,12 +16,12 @@ public final class StartFrom {
         this.timeMs = timeMs;
     }
 
-    /** At the first message there is. */
+    /** Starts at the oldest message. */
     public static StartFrom earliest() {
         return EARLIEST;
     }
 
-    /** Behind the last message: what is sent from then on. */
+    /** Starts after the newest message. */
     public static StartFrom latest() {
         return LATEST;
     }

@@ -1,29 +1,27 @@
 package io.waystation.client;
 
 /**
- * The application's end of a transaction. Both methods may be called at the same time, also for the
- * same message, and {@link #check} by another process of the same producer group than the one that
- * sent: it has to find the outcome in what the local transaction has stored.
+ * Runs and checks local transactions. The methods may be called concurrently, even for one message.
+ * {@link #check} may run in another process of the producer group, so it must derive the outcome
+ * from stored data.
  */
 public interface TransactionListener {
 
     /**
-     * Carries out the local transaction of a message that is stored and not yet visible. On the
-     * thread that sends.
+     * Runs the local transaction for a stored half message, on the sending thread.
      *
-     * @param id the message's id, under which {@link #check} is asked about it
-     * @return its outcome; what throws is {@link TransactionOutcome#UNKNOWN}, as a commit that
-     *     threw may have happened
+     * @param id the message id that {@link #check} will see
+     * @return the outcome. An exception counts as {@link TransactionOutcome#UNKNOWN}, since a
+     *     failed commit may have taken effect
      */
     TransactionOutcome execute(Message message, String id) throws Exception;
 
     /**
-     * Tells the outcome of a transaction whose end the broker does not know. On a thread of the
-     * producer.
+     * Reports the outcome of an unresolved transaction, on a producer thread.
      *
      * @param message as consumers would see it
-     * @return what throws is {@link TransactionOutcome#UNKNOWN}: the broker asks again, 15 times by
-     *     default, then puts the message aside
+     * @return the outcome. An exception counts as {@link TransactionOutcome#UNKNOWN}: the broker
+     *     checks again, 15 times by default, and then abandons the transaction
      */
     TransactionOutcome check(ReceivedMessage message) throws Exception;
 }

@@ -2,13 +2,13 @@ package io.waystation.client;
 
 import io.waystation.wire.message.SysFlag;
 
-/** How a transaction has ended, as far as its producer knows. */
+/** The outcome of a local transaction. */
 public enum TransactionOutcome {
-    /** Consumers are to have the message. */
+    /** Deliver the message. */
     COMMIT(SysFlag.TRANSACTION_COMMIT),
-    /** Nobody is to have it. */
+    /** Discard the message. */
     ROLLBACK(SysFlag.TRANSACTION_ROLLBACK),
-    /** Not known yet: the broker asks, first after some seconds, then again and again. */
+    /** Not known yet; the broker checks again periodically. */
     UNKNOWN(SysFlag.TRANSACTION_NONE);
 
     private final int wireCode;

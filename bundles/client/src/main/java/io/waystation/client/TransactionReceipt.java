@@ -1,6 +1,6 @@
 package io.waystation.client;
 
-/** What became of a message that was sent in a transaction. Immutable. */
+/** The result of a transactional send. Immutable. */
 public final class TransactionReceipt {
 
     private final SendReceipt message;
@@ -13,19 +13,19 @@ public final class TransactionReceipt {
         this.confirmed = confirmed;
     }
 
-    /** The stored half message; a committed one gets another place when it becomes visible. */
+    /** Returns the half message's receipt. A committed message gets a different offset. */
     public SendReceipt message() {
         return message;
     }
 
-    /** What the local transaction said; {@link TransactionOutcome#UNKNOWN} if it threw. */
+    /** Returns the local transaction's outcome; {@link TransactionOutcome#UNKNOWN} if it threw. */
     public TransactionOutcome outcome() {
         return outcome;
     }
 
     /**
-     * True: the broker has carried the outcome out. False: it has not said so, and where it has
-     * not, it asks {@link TransactionListener#check} later.
+     * Returns whether the broker confirmed the outcome. If it did not receive it, it calls {@link
+     * TransactionListener#check} later.
      */
     public boolean confirmed() {
         return confirmed;

@@ -9,10 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends messages that consumers see if, and only if, a local transaction commits: the broker stores
- * a half message first, the local transaction runs, its outcome ends the half message. Where the
- * outcome does not arrive (a crash, a kill, a lost answer), the broker asks a producer of the same
- * group for it: see {@link TransactionListener#check}. Any thread.
+ * Sends messages that become visible if and only if a local transaction commits. The broker stores
+ * a half message, the local transaction runs, and its outcome commits or rolls back the message. If
+ * the outcome is lost, the broker calls {@link TransactionListener#check} on a producer of the same
+ * group. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class TransactionalProducer implements AutoCloseable {
@@ -38,12 +38,12 @@ public final class TransactionalProducer implements AutoCloseable {
     }
 
     /**
-     * Stores a half message, runs the local transaction on this thread, tells the broker its
-     * outcome and waits for the answer.
+     * Stores a half message, runs the local transaction on this thread, reports its outcome and
+     * waits for the response.
      *
-     * @param message not delayed; a delay is refused
-     * @throws WaystationException if the half message is not known to be stored: the local
-     *     transaction has not been run, and the listener is asked about the message if it is there
+     * @param message must not be delayed
+     * @throws WaystationException if the half message is not known to be stored. The local
+     *     transaction has not run; if the message was stored, a transaction check follows
      */
     public TransactionReceipt send(Message message) {
         SendReceipt half = producer.send(message.asHalf(group));
@@ -86,8 +86,8 @@ public final class TransactionalProducer implements AutoCloseable {
     }
 
     /**
-     * Answers no more questions and takes no more messages. Messages whose outcome the broker does
-     * not know stay; another producer of the group is asked.
+     * Stops sending and responding to checks. The broker resolves open transactions with another
+     * producer of the group.
      */
     @Override
     public void close() {

@@ -1,8 +1,8 @@
 package io.waystation.client;
 
 /**
- * A client of one cluster: the connections and threads that its producers and consumers share. One
- * per application is enough. Any thread.
+ * A client of one cluster, with the connections and threads that its producers and consumers share.
+ * One per application is enough. Thread-safe.
  */
 public final class Waystation implements AutoCloseable {
 
@@ -13,14 +13,14 @@ public final class Waystation implements AutoCloseable {
     }
 
     /**
-     * A client with its threads. Connections are opened when something is first sent on them, so
-     * this fails for no server.
+     * Creates a client. Connections open on first use, so this succeeds even if no server is
+     * reachable.
      */
     public static Waystation connect(ClientOptions options) {
         return new Waystation(options);
     }
 
-    /** A producer; close it, or this, to have all it took sent. */
+    /** Creates a producer. Closing it, or this client, flushes its messages. */
     public Producer producer(ProducerOptions options) {
         return new Producer(core, options);
     }
@@ -36,27 +36,27 @@ public final class Waystation implements AutoCloseable {
     }
 
     /**
-     * A consumer that starts at once and has its listener called until it, or this, is closed.
+     * Creates and starts a consumer, which runs until it or this client is closed.
      *
-     * @throws IllegalStateException if this client has a consumer in that group already
+     * @throws IllegalStateException if this client already has a consumer in that group
      */
     public Consumer consumer(ConsumerOptions options, MessageListener listener) {
         return new Consumer(core, options, listener);
     }
 
     /**
-     * A consumer that asks for messages and says of each what became of it.
+     * Creates a consumer that polls for messages and acknowledges each one.
      *
-     * @throws IllegalStateException if this client has a consumer in that group already
+     * @throws IllegalStateException if this client already has a consumer in that group
      */
     public PopConsumer popConsumer(PopOptions options) {
         return new PopConsumer(core, options);
     }
 
     /**
-     * For reading queues one by one, at any place.
+     * Creates a reader for explicit offsets.
      *
-     * @param group whose offsets it asks for and commits
+     * @param group the consumer group whose offsets it queries and commits
      */
     public Puller puller(String group) {
         return new Puller(core, ProducerOptions.checkedGroup(group));

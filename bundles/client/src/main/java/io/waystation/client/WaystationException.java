@@ -2,12 +2,12 @@ package io.waystation.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Every failure of an operation of this client: see {@link Failure} for what each means. */
+/** A failed client operation; {@link Failure} describes the categories. */
 public final class WaystationException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** {@link #responseCode} where no server answered. */
+    /** The {@link #responseCode} when no server responded. */
     public static final int NO_RESPONSE = -1;
 
     private final Failure failure;
@@ -33,7 +33,7 @@ public final class WaystationException extends RuntimeException {
         return responseCode;
     }
 
-    /** False: it certainly has had no effect. */
+    /** Returns false only if the operation certainly had no effect. */
     public boolean mayHaveHappened() {
         return failure == Failure.UNCERTAIN;
     }

@@ -104,7 +104,7 @@ public final class NameServerComponent {
                         RouteRegistry.class,
                         server.registry(),
                         FrameworkUtil.asDictionary(readiness));
-        LOG.info("Name server answers at {}", endpoint);
+        LOG.info("Name server listening on {}", endpoint);
     }
 
     private static MemberOptions others(Settings settings, ClusterTopology topology) {
@@ -114,9 +114,9 @@ public final class NameServerComponent {
         if (settings.cluster_secret().isEmpty() && (bind == null || !bind.isLoopbackAddress())) {
             throw new WaystationException(
                     Category.ERROR,
-                    "Name servers that meet at "
+                    "Name servers that connect at "
                             + own.host()
-                            + " need a secret of their own: set cluster.secret, the same on each"
+                            + " require a secret: set cluster.secret to the same value on each"
                             + " node");
         }
         return new MemberOptions(

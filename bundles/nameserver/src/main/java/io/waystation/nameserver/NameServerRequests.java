@@ -211,7 +211,8 @@ final class NameServerRequests {
     private RemotingCommand refuseSettings(RemotingCommand request) {
         throw new WireException(
                 ResponseCode.NO_PERMISSION,
-                "the settings of this name server are those of its node: change them there");
+                "name server settings cannot be changed by this request: change the node's"
+                        + " settings");
     }
 
     private static RemotingCommand success(RemotingCommand request) {

@@ -10,9 +10,9 @@ public final class Check {
     private Check() {}
 
     /**
-     * An invariant of our own code.
+     * Checks an internal invariant.
      *
-     * @throws WaystationException ({@code FATAL}) when it does not hold
+     * @throws WaystationException ({@code FATAL}) if it is violated
      */
     public static void that(boolean invariant, String format, @Nullable Object... arguments) {
         if (!invariant) {
@@ -33,9 +33,9 @@ public final class Check {
     }
 
     /**
-     * Something that came from outside.
+     * Checks external input.
      *
-     * @throws WaystationException ({@code ERROR}) when it is not acceptable
+     * @throws WaystationException ({@code ERROR}) if it is invalid
      */
     public static void input(boolean acceptable, String format, @Nullable Object... arguments) {
         if (!acceptable) {

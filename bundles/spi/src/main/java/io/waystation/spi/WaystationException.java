@@ -4,19 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
 
-/**
- * The one family of errors between the parts of the appliance; its category says what the caller
- * should do.
- */
+/** An error passed between components. Its category tells the caller how to react. */
 public class WaystationException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** What to do about an error. */
+    /** The error category. */
     public enum Category {
-        /**
-         * The part that threw cannot go on and must be stopped: its data may not be what it
-         * believes.
-         */
+        /** The component must be stopped, because its state may be inconsistent. */
         FATAL,
         /** This request cannot succeed as it is; others can. */
         ERROR,

@@ -151,7 +151,7 @@ final class Handshake extends ByteToMessageDecoder {
             return;
         }
         if (version < FeatureLevel.V1.number()) {
-            refuse(context, "speaks version " + version + " of the protocol");
+            refuse(context, "uses version " + version + " of the protocol");
             return;
         }
         heard = new byte[HELLO_BYTES + 1 + idBytes];
@@ -235,10 +235,12 @@ final class Handshake extends ByteToMessageDecoder {
     /** Why a node that knows the secret is not talked to; null = it is. */
     private @Nullable String objection(NodeId node) {
         if (node.equals(nodes.self())) {
-            return "says that it is this node, " + node;
+            return "claims this node's id, " + node;
         }
         if (dialled != null && !dialled.equals(node)) {
-            return "says that it is " + node + ", which should not be there (cluster.nodes)";
+            return "claims to be "
+                    + node
+                    + ", which is not expected at that address (cluster.nodes)";
         }
         FeatureLevel required = outcome.requiredLevel();
         if (!peerLevel.isAtLeast(required)) {
@@ -252,7 +254,7 @@ final class Handshake extends ByteToMessageDecoder {
         }
         boolean isOutOfTurn = nodes.isDialled(node) == (dialled == null);
         if (isOutOfTurn && outcome.isConnected(node)) {
-            return "says that it is " + node + ", to which there is a connection";
+            return "claims to be " + node + ", which is already connected";
         }
         return null;
     }
@@ -263,7 +265,7 @@ final class Handshake extends ByteToMessageDecoder {
             return;
         }
         if (in.readByte() != AGREED) {
-            refuse(context, "breaks off the handshake");
+            refuse(context, "aborted the handshake");
             return;
         }
         end();

@@ -113,7 +113,7 @@ final class Link extends ChannelInboundHandlerAdapter {
         silentBeats = isSilent ? silentBeats + 1 : 0;
         isSilent = true;
         if (silentBeats * BEAT_MS >= silenceMsMax) {
-            close("nothing was heard for " + silenceMsMax + " ms");
+            close("nothing was received for " + silenceMsMax + " ms");
         } else if (predatesTls.getAsBoolean()) {
             close("reconnecting with TLS");
         } else if (channel.isWritable()) {
@@ -191,7 +191,7 @@ final class Link extends ChannelInboundHandlerAdapter {
                 connect(end);
             }
         } else {
-            throw new CorruptedFrameException("a strange word about a channel");
+            throw new CorruptedFrameException("invalid channel control message");
         }
     }
 
@@ -229,7 +229,7 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        close("it was closed at the other end");
+        close("closed by the peer");
     }
 
     @Override
@@ -289,7 +289,7 @@ final class Link extends ChannelInboundHandlerAdapter {
             return;
         }
         isClosed = true;
-        LOG.info("the connection to {} ends: {}", peer, why);
+        LOG.info("the connection to {} closed: {}", peer, why);
         if (beats != null) {
             beats.cancel(false);
         }

@@ -125,8 +125,8 @@ class HostilePeerTest {
             second.prove(new NodeId("n4"), Cluster.SECRET);
             assertTrue(second.isClosed());
         }
-        assertEquals(1, log.with("says that it is this node, n3").size());
-        assertEquals(1, log.with("says that it is n4, to which there is a connection").size());
+        assertEquals(1, log.with("claims this node's id, n3").size());
+        assertEquals(1, log.with("claims to be n4, which is already connected").size());
     }
 
     @Test

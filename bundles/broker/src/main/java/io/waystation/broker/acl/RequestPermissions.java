@@ -16,7 +16,7 @@ import io.waystation.wire.jms.JmsOperation;
 import java.util.stream.Stream;
 
 /**
- * What each request takes of a client user who is no administrator. What is not named here, an
+ * What each request takes of a client user who is not an administrator. What is not named here, an
  * unknown request too, is for administrators.
  */
 final class RequestPermissions {
@@ -89,9 +89,9 @@ final class RequestPermissions {
             default ->
                     "client user "
                             + user.accessKey()
-                            + " is no administrator, which "
+                            + " is not an administrator, which "
                             + RequestCode.describe(request.code())
-                            + " takes";
+                            + " requires";
         };
     }
 

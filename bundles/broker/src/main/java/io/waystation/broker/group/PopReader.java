@@ -175,7 +175,7 @@ final class PopReader {
                             Reason.TOPIC_UNKNOWN,
                             "topic " + command.wanted().topic() + " does not exist"));
         } else if (pipeline.isFull()) {
-            command.refused(busy("too much waits to be committed"));
+            command.refused(busy("too many uncommitted writes"));
         } else {
             PopAttempt attempt =
                     new PopAttempt(poll, clock.monotonicNs(), sources(command.wanted(), topic));
@@ -257,7 +257,7 @@ final class PopReader {
                         });
         if (!isTaken) {
             release(attempt);
-            command.refused(busy("too many reads wait for the disk"));
+            command.refused(busy("too many queued disk reads"));
         }
     }
 
@@ -266,7 +266,7 @@ final class PopReader {
             advance(attempt);
         } else {
             release(attempt);
-            attempt.poll().command().refused(busy("reading took too long"));
+            attempt.poll().command().refused(busy("the read timed out"));
         }
     }
 
@@ -401,7 +401,7 @@ final class PopReader {
         BatchBuilder batch = awaitsCommit ? pipeline.open(length) : pipeline.openAtLeisure(length);
         if (!attempt.ranges().stream().allMatch(this::isAsItWas)) {
             // A batch that others wrote has failed, or the group was sent elsewhere meanwhile.
-            command.refused(busy("the group has just been moved: try again"));
+            command.refused(busy("the consumer group's offset was just reset: retry"));
             return;
         }
         long position = batch.nextPosition();

@@ -12,7 +12,7 @@ final class PopWriter {
     static final Refusal UNKNOWN =
             new Refusal(
                     Reason.RECEIPT_UNKNOWN,
-                    "the message is acknowledged, or its time is over and it goes elsewhere");
+                    "the message is already acknowledged, or its invisibility has expired");
 
     private final GroupState state;
     private final Overlay overlay;
@@ -94,7 +94,7 @@ final class PopWriter {
     }
 
     private static Refusal busy() {
-        return new Refusal(Reason.BUSY, "too much waits to be committed");
+        return new Refusal(Reason.BUSY, "too many uncommitted writes");
     }
 
     private final class Settlement implements Effect {

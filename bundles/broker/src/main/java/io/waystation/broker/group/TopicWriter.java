@@ -198,7 +198,8 @@ final class TopicWriter {
         }
         if (isOutOfRange(topic.readQueues()) || isOutOfRange(topic.writeQueues())) {
             return new Refusal(
-                    Reason.INVALID, "a topic has 1 to " + TopicSettings.QUEUES_MAX + " queues");
+                    Reason.INVALID,
+                    "a topic must have 1 to " + TopicSettings.QUEUES_MAX + " queues");
         }
         return overlay.topic(topic.name()) == null ? checkNewTopic(topic.name()) : null;
     }
@@ -210,7 +211,7 @@ final class TopicWriter {
         if (isOutOfRange(group.retryQueues())) {
             return new Refusal(
                     Reason.INVALID,
-                    "a retry topic has 1 to " + TopicSettings.QUEUES_MAX + " queues");
+                    "a retry topic must have 1 to " + TopicSettings.QUEUES_MAX + " queues");
         }
         return overlay.group(group.name()) == null ? limits.checkNewGroup() : null;
     }

@@ -518,9 +518,8 @@ public final class Broker implements AutoCloseable {
         @Override
         public void onTrimHeld(long keptBytes) {
             LOG.warn(
-                    "Group {}: the log is not trimmed further, since the messages in it that still"
-                            + " wait would take more than broker.retention.pendingBytes; {} bytes"
-                            + " are kept for such",
+                    "Group {}: retention is blocked because scheduled and half messages would"
+                            + " exceed broker.retention.pendingBytes; they use {} bytes",
                     options.group(),
                     keptBytes);
         }

@@ -75,7 +75,9 @@ record BrokerPort(
                     new InetSocketAddress(InetAddress.getByName(advertisedHost), advertisedPort()));
         } catch (UnknownHostException e) {
             throw new WaystationException(
-                    Category.ERROR, "advertised.address " + advertisedHost + " has no address", e);
+                    Category.ERROR,
+                    "advertised.address " + advertisedHost + " cannot be resolved",
+                    e);
         }
     }
 

@@ -146,7 +146,7 @@ public record BrokerContext(
             boolean isTaken, RemotingChannel channel, RemotingCommand request) {
         if (!isTaken) {
             ClientCompatibility.fail(
-                    channel, request, ResponseCode.SYSTEM_BUSY, "too many reads wait for the disk");
+                    channel, request, ResponseCode.SYSTEM_BUSY, "too many queued disk reads");
         }
     }
 

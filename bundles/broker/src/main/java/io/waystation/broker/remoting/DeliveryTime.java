@@ -30,9 +30,9 @@ public final class DeliveryTime {
         long atMs = timer(scan, nowMs);
         if (atMs - nowMs > rules.delayMsMax()) {
             throw illegal(
-                    "a message can be delivered "
+                    "the delivery time must be at most "
                             + rules.delayMsMax() / 86_400_000
-                            + " days from now at the latest");
+                            + " days from now");
         }
         return atMs > nowMs ? atMs : NOW;
     }

@@ -142,13 +142,13 @@ final class AccessGateTest {
         for (Field code : RequestCode.class.getFields()) {
             if (Modifier.isStatic(code.getModifiers()) && code.getType() == int.class) {
                 RemotingCommand request = RemotingCommand.request(code.getInt(null));
-                if (!lacking(request).contains("is no administrator")) {
+                if (!lacking(request).contains("is not an administrator")) {
                     allowed.add(request.code());
                 }
             }
         }
         assertEquals(new TreeSet<>(FOR_EVERYBODY), allowed);
-        assertTrue(lacking(RemotingCommand.request(12_345)).contains("is no administrator"));
+        assertTrue(lacking(RemotingCommand.request(12_345)).contains("is not an administrator"));
         fixture.rules = new AccessRules(true, USERS);
         RemotingCommand runtime = RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO);
         assertRefused("GET_BROKER_RUNTIME_INFO(28)", signed(SHOP, runtime));

@@ -3,14 +3,14 @@ package io.waystation.spi.access;
 import java.util.Map;
 
 /**
- * What clients may do. Immutable.
+ * Access control rules for clients. Immutable.
  *
- * @param isOn whether requests are refused by them; otherwise everybody may do everything
- * @param users by their access keys
+ * @param isOn whether the rules are enforced
+ * @param users client users by access key
  */
 public record AccessRules(boolean isOn, Map<String, ClientRights> users) {
 
-    /** Before anything was set. */
+    /** No users, and access control disabled. */
     public static final AccessRules NONE = new AccessRules(false, Map.of());
 
     public AccessRules {

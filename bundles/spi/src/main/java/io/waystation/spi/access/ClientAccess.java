@@ -2,11 +2,11 @@ package io.waystation.spi.access;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Tells the brokers of a node what clients may do; a service on each node. */
+/** The node service that supplies access control rules to brokers. */
 @ProviderType
 public interface ClientAccess {
 
-    /** The rules as they are now. Any thread; never blocks, and is asked for each request. */
+    /** Returns the current rules. Called for each request; thread-safe and non-blocking. */
     AccessRules rules();
 
     /** Adds a change to the audit log. Thread-safe; never blocks. */

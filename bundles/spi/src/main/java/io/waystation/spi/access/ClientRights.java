@@ -1,12 +1,12 @@
 package io.waystation.spi.access;
 
 /**
- * A client user and what he may do.
+ * A client user and its permissions.
  *
- * @param accessKey his name
- * @param secretKey by which he signs requests
- * @param isAdministrator whether he may do everything, whatever else is said
- * @param groups consumer groups; of them there is but {@link Permission#SUB}
+ * @param accessKey the user name
+ * @param secretKey the key that signs requests
+ * @param isAdministrator whether all requests are allowed, regardless of permissions
+ * @param groups permissions on consumer groups, for which only {@link Permission#SUB} applies
  */
 public record ClientRights(
         String accessKey,

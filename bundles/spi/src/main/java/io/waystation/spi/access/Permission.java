@@ -2,7 +2,7 @@ package io.waystation.spi.access;
 
 import java.util.stream.Stream;
 
-/** What may be done with something: to publish, to subscribe, both, or neither. */
+/** Permission to publish, to subscribe, both or neither. */
 public enum Permission {
     DENY("DENY"),
     PUB("PUB"),
@@ -16,9 +16,9 @@ public enum Permission {
     }
 
     /**
-     * From the word that RocketMQ has for it.
+     * Parses RocketMQ's notation.
      *
-     * @throws IllegalArgumentException when it has none
+     * @throws IllegalArgumentException if the text is not a permission
      */
     public static Permission of(String text) {
         return Stream.of(values())

@@ -5,10 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What somebody may do with topics, or with consumer groups, by their names. Immutable. */
+/** Permissions on topics or consumer groups, by name. Immutable. */
 public final class Permissions {
 
-    /** At the end of a name: all that begin like this; alone: all others. */
+    /** The wildcard: a prefix match at the end of a name, or the default by itself. */
     public static final String ANY = "*";
 
     private final Map<String, Permission> byName = new HashMap<>();
@@ -19,8 +19,8 @@ public final class Permissions {
     private record Beginning(String text, Permission permission) {}
 
     /**
-     * @param permissions by a name, or {@code beginning*}: a name counts before a beginning, a long
-     *     beginning before a short one; what none of them means is denied
+     * @param permissions by name or {@code prefix*}. An exact name wins, then the longest prefix;
+     *     without a match, access is denied
      */
     public Permissions(Map<String, Permission> permissions) {
         permissions.forEach(

@@ -1,4 +1,4 @@
-/** What clients may do with topics and consumer groups: what brokers go by. */
+/** Client permissions on topics and consumer groups. */
 @Export
 @Version("0.2.0")
 @NullMarked

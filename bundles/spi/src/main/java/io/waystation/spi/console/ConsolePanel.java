@@ -3,33 +3,28 @@ package io.waystation.spi.console;
 import java.util.List;
 
 /**
- * A plugin's own panel in the console. It is an OSGi service: each one is shown in this node's
- * console, below the list of plugins, for as long as it is registered; the highest {@code
- * service.ranking} comes first.
+ * A plugin's panel in the console, registered as an OSGi service. Panels appear below the node's
+ * plugin list, highest {@code service.ranking} first.
  *
- * <p>A panel is asked whenever somebody opens or refreshes that page: its title, then its parts, by
- * a thread of its own, and never by two at once. It may block, but the page waits for {@link
- * #ANSWER_MS_MAX} only. Then it says that the panel has not answered, and the panel is asked again
- * only after it has returned. Whatever it throws is shown in its place and written to the node's
- * log; nothing else is harmed. Everybody who may sign in sees it: no place for secrets.
+ * <p>The title and then the parts are requested whenever the page is opened or refreshed, on a
+ * dedicated thread and never concurrently. A call may block, but the page reports a timeout after
+ * {@link #ANSWER_MS_MAX} and makes no new call until it returns. An exception is shown in place of
+ * the panel and logged. All console users can see a panel, so it must not show secrets.
  */
 public interface ConsolePanel {
 
-    /** What a page waits for an answer. */
+    /** The timeout for a panel's content, in ms. */
     long ANSWER_MS_MAX = 1_000;
 
-    /**
-     * Paragraphs, headers and rows that are shown of a panel; what comes after them is left out,
-     * and the page says so.
-     */
+    /** The maximum number of paragraphs, headers and rows. The page reports truncation. */
     int ROWS_MAX = 200;
 
-    /** Characters that are shown of a panel's parts, in whole rows; the rest is left out, too. */
+    /** The maximum number of characters, applied in whole rows. */
     int CHARACTERS_MAX = 20_000;
 
-    /** A few words. */
+    /** Returns a short title. */
     String title();
 
-    /** What there is to see now, from top to bottom. */
+    /** Returns the current content, from top to bottom. */
     List<PanelPart> parts() throws Exception;
 }

@@ -4,7 +4,7 @@ import io.waystation.spi.Check;
 
 import java.util.List;
 
-/** One of the things that a panel shows, below each other. All texts are shown as they are. */
+/** An element of a panel. Text is shown literally. */
 public sealed interface PanelPart {
 
     /** A paragraph of text. */

@@ -7,22 +7,22 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.random.RandomGenerator;
 
 /**
- * What broker, replication and controller logic knows of the world outside, and all it may use of
- * it. Thread-safe.
+ * The only access of broker, replication and controller logic to time, randomness and threads.
+ * Thread-safe.
  */
 @ProviderType
 public interface NodeEnvironment {
 
     NodeClock clock();
 
-    /** Chance; seeded in simulation. */
+    /** Returns the source of randomness, which is seeded in simulation. */
     RandomGenerator random();
 
     /**
-     * A new executor of its own; the caller closes it.
+     * Creates an executor, which the caller must close.
      *
-     * @param name of its thread, as logs and thread dumps show it
-     * @param tasksMax how many tasks may wait
+     * @param name the thread name
+     * @param tasksMax the queue capacity
      */
     SerialExecutor executor(String name, int tasksMax);
 

@@ -3,40 +3,34 @@ package io.waystation.spi.env;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Runs tasks one after another in the order they came: one thread in production, the simulator's
- * event loop in simulation. A task that throws is logged with the executor's name and harms no
- * later task. Thread-safe.
+ * Runs tasks in submission order: on one thread in production, on the event loop in simulation. A
+ * task's exception is logged and does not affect later tasks. Thread-safe.
  */
 @ProviderType
 public interface SerialExecutor extends AutoCloseable {
 
     /**
-     * Queues a task.
+     * Queues a task. Tasks submitted from within the open executor are always accepted.
      *
-     * @return false when the queue is at its bound or the executor is closed: the task will not
-     *     run, and the caller answers for it. A task queued from within the executor is always
-     *     taken while it is open.
+     * @return false if the queue is full or the executor is closed; the task will not run
      */
     boolean execute(Runnable task);
 
     /**
-     * Queues a task when the delay is over. Never early; late by whatever runs before it.
+     * Queues a task after a delay. It never runs early.
      *
-     * @param delayNs from now; not negative
+     * @param delayNs the delay; not negative
      */
     Scheduled schedule(long delayNs, Runnable task);
 
     /** Whether the caller is a task of this executor. */
     boolean inExecutor();
 
-    /**
-     * Runs what is queued, takes nothing more, forgets timers, and returns when the last task is
-     * done.
-     */
+    /** Rejects new tasks, cancels timers and waits for the queued tasks. */
     @Override
     void close();
 
-    /** A task that waits for its time. */
+    /** A scheduled task. */
     @FunctionalInterface
     interface Scheduled {
         /** Keeps the task from running if it has not started. */

@@ -16,8 +16,8 @@ public final class ThreadEnvironment implements NodeEnvironment {
     private final RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
 
     /**
-     * @param failures told, on the executor's thread, of each task that throws, with the executor's
-     *     name: logs it
+     * @param failures receives the executor's name and each task's exception, on the executor's
+     *     thread
      */
     public ThreadEnvironment(BiConsumer<String, Throwable> failures) {
         this(failures, ClusterFeatures.latest());

@@ -1,4 +1,6 @@
-/** Clock, chance and threads, so that a whole group can run in one thread under a simulator. */
+/**
+ * Clock, randomness and executors, so that a whole group can run in one thread under a simulator.
+ */
 @Export
 @Version("0.1.0")
 @NullMarked

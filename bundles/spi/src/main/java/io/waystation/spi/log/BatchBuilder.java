@@ -5,8 +5,8 @@ import io.waystation.spi.Check;
 import java.nio.ByteBuffer;
 
 /**
- * Writes batch records, one after another, into a buffer of its own that grows up to a bound and is
- * used again: a finished record is valid until the next {@link #begin}. For one thread.
+ * Builds batch records in a reusable buffer that grows up to a limit. A finished record is valid
+ * until the next {@link #begin}. Not thread-safe.
  */
 public final class BatchBuilder {
     private static final int ENTRY_NONE = -1;
@@ -17,17 +17,17 @@ public final class BatchBuilder {
     private long kinds;
 
     /**
-     * @param initialBytes what is allocated at once, outside the heap
+     * @param initialBytes the initial size of the off-heap buffer
      */
     public BatchBuilder(int initialBytes) {
         this.buffer = ByteBuffer.allocateDirect(initialBytes);
     }
 
     /**
-     * Starts a record and forgets the one before.
+     * Starts a record and discards the previous one.
      *
-     * @param position where it will start in the log
-     * @param storeTimeMs of all its entries
+     * @param position its position in the log
+     * @param storeTimeMs the store time of all its entries
      */
     public void begin(long position, long storeTimeMs) {
         Check.that(position >= 0, "negative position %s", position);
@@ -85,7 +85,7 @@ public final class BatchBuilder {
         count++;
     }
 
-    /** Forgets the entry that was begun, as if it never was. */
+    /** Discards the current entry. */
     public void abandonEntry() {
         Check.that(entryAt != ENTRY_NONE, "no entry begun");
         buffer.position(entryAt);

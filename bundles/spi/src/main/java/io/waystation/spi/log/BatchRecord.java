@@ -100,10 +100,10 @@ public final class BatchRecord {
     }
 
     /**
-     * Where the next record of a log starts: where the log ends or, if the record has a {@linkplain
-     * EntryKind#HOLE hole}, where it says.
+     * Returns where the next record starts: at the log end, or at its own position if it marks a
+     * {@linkplain EntryKind#HOLE gap}.
      *
-     * @param record from the buffer's position on; perhaps damaged
+     * @param record read from the buffer's position; may be corrupt
      */
     public static long startBehind(long end, ByteBuffer record) {
         if (record.remaining() < HEADER_LENGTH) {
@@ -136,7 +136,7 @@ public final class BatchRecord {
         return bytes.getInt(CRC_AT);
     }
 
-    /** Whether the bytes are what was once written. Reads them all. */
+    /** Verifies the checksum over the whole record. */
     public boolean isIntact() {
         return crc() == crcOf(bytes, bytes.limit());
     }
@@ -158,7 +158,7 @@ public final class BatchRecord {
         return (int) crc.getValue();
     }
 
-    /** Walks over the entries of a record, without allocation. For one thread. */
+    /** Iterates over a record's entries without allocation. Not thread-safe. */
     public static final class Entries {
         private final ByteBuffer bytes;
         private int at;
@@ -171,8 +171,8 @@ public final class BatchRecord {
         /**
          * Moves to the next entry.
          *
-         * @return false behind the last one
-         * @throws WaystationException ({@code FATAL}) when an entry does not lie inside the record
+         * @return false after the last one
+         * @throws WaystationException ({@code FATAL}) if an entry extends beyond the record
          */
         public boolean next() {
             if (next == bytes.limit()) {
@@ -202,7 +202,7 @@ public final class BatchRecord {
             return bytes.get(at + 5);
         }
 
-        /** Of the whole entry, its header included. */
+        /** Returns the entry's length, including its header. */
         public int length() {
             return bytes.getInt(at);
         }

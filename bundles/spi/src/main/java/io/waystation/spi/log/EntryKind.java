@@ -8,56 +8,56 @@ public final class EntryKind {
     /** A message in its queue: {@link MessageEntry}. */
     public static final int MESSAGE = 1;
 
-    /** Topics made or changed. */
+    /** A topic was created or changed. */
     public static final int TOPIC = 2;
 
-    /** Consumer groups made or changed. */
+    /** A consumer group was created or changed. */
     public static final int CONSUMER_GROUP = 3;
 
     /** Consumer offsets that changed. */
     public static final int CONSUMER_OFFSETS = 4;
 
-    /** Everything before a position may go. */
+    /** Everything before a position may be deleted. */
     public static final int TRIM = 5;
 
     /** A queue lock changed its owner. */
     public static final int QUEUE_LOCK = 6;
 
-    /** A message that waits for its time. */
+    /** A scheduled message. */
     public static final int TIMER = 7;
 
-    /** A timer is over: its message was delivered, recalled, or has nowhere to go. */
+    /** A scheduled message was delivered or recalled, or its topic was deleted. */
     public static final int TIMER_END = 8;
 
     /** A half message: waits for the end of its transaction. */
     public static final int HALF = 9;
 
-    /** A transaction's producer is asked, and will be asked again at a later time. */
+    /** A transaction check, with the time of the next one. */
     public static final int HALF_CHECK = 10;
 
-    /** A transaction is over: committed, rolled back, or given up. */
+    /** A transaction was committed, rolled back or abandoned. */
     public static final int HALF_END = 11;
 
-    /** Messages are given out by POP: each is this consumer's for some time. */
+    /** Messages were delivered by POP and are temporarily invisible. */
     public static final int POP_DELIVERY = 12;
 
-    /** Deliveries by POP are over: acknowledged, or to come again elsewhere. */
+    /** POP deliveries were acknowledged or moved for a retry. */
     public static final int POP_SETTLED = 13;
 
-    /** A delivery by POP gets another time. */
+    /** The invisibility of a POP delivery changed. */
     public static final int POP_INVISIBLE = 14;
 
-    /** How a consumer group asks for the messages of a topic: by pull or by POP. */
+    /** A consumer group's request mode for a topic: pull or POP. */
     public static final int REQUEST_MODE = 15;
 
-    /** The strategy's log is over: another strategy goes on behind this record. */
+    /** The final record of a strategy; another strategy continues after it. */
     public static final int STRATEGY = 16;
 
     /**
-     * A master begins whose log may lack what others have seen. Its record may stand far behind the
-     * one before, so that no position is used twice, and the next message of each queue gets an
-     * offset that is not lower than the record's position, so that no offset is: none ever is
-     * higher than the position of its message. No body.
+     * An offset gap, written by a master whose log may lack records that others have seen. The
+     * record may start far beyond the previous one, and each queue continues at an offset of at
+     * least its position. An offset never exceeds its message's position, so neither is reused. No
+     * body.
      */
     public static final int HOLE = 17;
 
@@ -73,7 +73,7 @@ public final class EntryKind {
     /** A checkpoint of retention: the master's clock, a pause, counters. Feature level 2. */
     public static final int RETENTION = 40;
 
-    /** A command of a state machine that is no group of messages, in a log of its own. */
+    /** A command of another state machine, in a log of its own. */
     public static final int COMMAND = 62;
 
     private EntryKind() {}

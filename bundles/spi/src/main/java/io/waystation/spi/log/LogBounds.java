@@ -3,13 +3,13 @@ package io.waystation.spi.log;
 import io.waystation.spi.Term;
 
 /**
- * What a log holds, at one moment.
+ * A snapshot of a log's extent.
  *
- * @param firstIndex of the first frame kept; {@code lastIndex + 1} when it holds none
- * @param lastIndex of the last frame appended; 0 in a log that never had one
- * @param lastTerm of that frame
- * @param startPosition of the first record kept
- * @param endPosition behind the last record appended: where the next one goes
+ * @param firstIndex the first retained frame; {@code lastIndex + 1} if there is none
+ * @param lastIndex the last appended frame; 0 in a new log
+ * @param lastTerm the term of that frame
+ * @param startPosition the position of the first retained record
+ * @param endPosition the position of the next record
  */
 public record LogBounds(
         long firstIndex, long lastIndex, Term lastTerm, long startPosition, long endPosition) {}

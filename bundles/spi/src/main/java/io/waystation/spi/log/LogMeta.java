@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The few durable facts a strategy keeps beside its log, such as the vote of an election.
- * Thread-safe; blocks.
+ * Small durable values that a strategy stores with its log, such as a vote. Thread-safe; methods
+ * block.
  */
 @ProviderType
 public interface LogMeta {
@@ -15,6 +15,6 @@ public interface LogMeta {
      */
     byte @Nullable [] get(String name);
 
-    /** Durable on return, whole or not at all. At most 64 KiB. */
+    /** Stores a value of at most 64 KiB, atomically and durably. */
     void put(String name, byte[] value);
 }

@@ -23,7 +23,7 @@ import java.nio.ByteBuffer;
 public final class MessageEntry {
     public static final int VERSION = 1;
 
-    /** Keys behind this many are not indexed. */
+    /** The maximum number of indexed keys per message. */
     public static final int KEYS_MAX = 64;
 
     private static final int FIXED_LENGTH = 24;
@@ -40,7 +40,7 @@ public final class MessageEntry {
         return FIXED_LENGTH + keys * Long.BYTES;
     }
 
-    /** Puts what stands before the stored message, which the caller puts next. */
+    /** Writes the prefix; the caller writes the stored message next. */
     public static void putPrefix(
             ByteBuffer body, long queue, long offset, int tagsHash, long[] keyHashes, int keys) {
         Check.that(keys <= KEYS_MAX, "%s keys", keys);

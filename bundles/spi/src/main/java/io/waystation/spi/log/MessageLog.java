@@ -26,23 +26,23 @@ public interface MessageLog {
     LogBounds bounds();
 
     /**
-     * Appends frames. The payloads are copied before this returns, and reading sees them then: they
-     * can be sent to others while this log is {@linkplain #force forced}.
+     * Appends frames. Payloads are copied and readable on return, so they can be replicated during
+     * the {@linkplain #force fsync}.
      *
-     * @param frames consecutive in index from {@code lastIndex + 1}; a record {@linkplain
-     *     BatchRecord#follows follows} {@code endPosition}
-     * @throws WaystationException {@code RETRY} when the disk is full or the store is too far
-     *     behind: nothing was appended; {@code ERROR} when a frame does not continue the log;
-     *     {@code FATAL} when writing failed
+     * @param frames consecutive from {@code lastIndex + 1}; a record must {@linkplain
+     *     BatchRecord#follows follow} {@code endPosition}
+     * @throws WaystationException {@code RETRY} if the disk is full or the store is too far behind,
+     *     and nothing was appended; {@code ERROR} if a frame does not continue the log; {@code
+     *     FATAL} if the write failed
      */
     void append(List<LogFrame> frames);
 
     /**
-     * Makes all that was appended durable, as one group commit.
+     * Makes all appended frames durable in one group commit.
      *
-     * @param durable called once, in the order of the calls, on any thread and perhaps before this
-     *     returns. Not called when this throws
-     * @throws WaystationException {@code FATAL} when forcing failed
+     * @param durable called once, in call order, on any thread and possibly before this returns;
+     *     not called if this throws
+     * @throws WaystationException {@code FATAL} if the fsync failed
      */
     void force(Runnable durable);
 
@@ -61,31 +61,25 @@ public interface MessageLog {
         return 0;
     }
 
-    /**
-     * Forgets every frame behind {@code lastIndexKept}, durably: after a crash at any step the log
-     * ends there or where it ended before.
-     */
+    /** Deletes all frames after {@code lastIndexKept}, atomically and durably. */
     void truncateSuffix(long lastIndexKept);
 
     /**
-     * Allows every frame before {@code firstIndexKept} to be forgotten; the log keeps what its
-     * store still needs.
+     * Allows frames before {@code firstIndexKept} to be deleted; the log keeps those that its store
+     * still needs.
      */
     void truncatePrefix(long firstIndexKept);
 
-    /**
-     * Forgets every frame, durably; the next one has these coordinates. For a replica that is
-     * rebuilt.
-     */
+    /** Durably deletes all frames and sets the next index and position, for a rebuild. */
     void reset(long nextIndex, long nextPosition);
 
     /**
-     * The frame at an index; null when it is no longer or not yet there. Its payload stays valid as
-     * long as it is reachable.
+     * Returns the frame at an index, or null if it is out of range. Its payload stays valid while
+     * it is reachable.
      */
     @Nullable LogFrame read(long index);
 
-    /** The frames behind an index, up to where the log ends now; read as they are asked for. */
+    /** Returns the frames after an index, up to the current end; they are read lazily. */
     default Iterable<LogFrame> behind(long index) {
         long last = bounds().lastIndex();
         return () ->

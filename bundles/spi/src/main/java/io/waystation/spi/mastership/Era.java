@@ -8,16 +8,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A part of a group's log that one strategy writes, as the controller has decided it. Of two eras
- * the one with the higher {@code since} holds.
+ * A strategy epoch: the part of a group's log that one strategy writes, as decided by the
+ * controller. The epoch with the higher {@code since} takes precedence.
  *
- * @param strategy by which the group replicates; empty in the first era, where the nodes' settings
- *     say it
- * @param isSelfElected whether its replicas elect their master themselves
- * @param since all terms of the era are later than this one, and all before are not
- * @param start the last frame of the era before; what stands behind it in a log of that era is void
- * @param founders replicas that can begin the era without being let in, each by its {@linkplain
- *     ReplicaIdentity#replicaId id}; more than half of them have the log up to the start
+ * @param strategy its name; empty in the first epoch, which uses the nodes' settings
+ * @param isSelfElected whether the replicas elect their master themselves
+ * @param since the exclusive lower bound of the epoch's terms
+ * @param start the last frame of the previous epoch, whose later frames are void
+ * @param founders the initial members, by {@linkplain ReplicaIdentity#replicaId replica id}; a
+ *     majority of them has the log up to the start
  */
 public record Era(
         String strategy,

@@ -13,19 +13,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the controller has decided about a group. Of two decisions the one with the higher version
- * holds.
+ * The controller's state of a group. The higher version takes precedence.
  *
- * @param version grows with every change of anything here
- * @param term of the last election
- * @param master elected in that term; null while there is none
- * @param inSync replicas each of which has every committed entry; only they are electable
- * @param members all replicas of the group, each with the number of its registration: 0 before the
- *     first, and another one after every start of the replica
- * @param options of the group, by name, as the configuration document sets them; what it does not
- *     name is as each node's own settings say
- * @param era that the group is in
- * @param reach where the master may write
+ * @param version increases with every change
+ * @param term the term of the last election
+ * @param master the master of that term, or null
+ * @param inSync the replicas that have every committed entry; only these are electable
+ * @param members all replicas with their registration numbers, which are 0 initially and change at
+ *     each start of a replica
+ * @param options the group's options from the cluster configuration, which override node settings
+ * @param era the current strategy epoch
+ * @param reach the log positions that the master may use
  */
 public record GroupDecision(
         GroupName group,
@@ -44,7 +42,7 @@ public record GroupDecision(
         options = Collections.unmodifiableMap(new TreeMap<>(options));
     }
 
-    /** Of a group in its first era, whose options the document does not name. */
+    /** Creates a decision in the first strategy epoch, without options. */
     public GroupDecision(
             GroupName group,
             long version,

@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What is wanted of a group whose strategy elects by itself, and brings it about.
+ * The desired state of a self-electing group, on which its strategy converges.
  *
- * @param members nodes that shall have a replica, the preferred master first
- * @param drained nodes that shall have no master while another can be
+ * @param members the desired members, preferred master first
+ * @param drained nodes that should not be master while another can be
  * @param options as in {@link GroupDecision}
- * @param era that the group is in
+ * @param era the current strategy epoch
  */
 public record GroupWish(
         List<NodeId> members, Set<NodeId> drained, Map<String, String> options, Era era) {

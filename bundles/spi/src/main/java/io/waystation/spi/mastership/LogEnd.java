@@ -6,15 +6,14 @@ import io.waystation.spi.log.LogBounds;
 import java.util.Comparator;
 
 /**
- * Where a replica's log ends. Of two replicas the one with the later end may know more: it is
- * ordered by the term of the last frame, then by its index.
+ * The end of a replica's log, ordered by the last frame's term and then its index.
  *
- * @param index of the last frame, 0 without one
- * @param term of that frame
- * @param position behind the last record
+ * @param index the last frame's index, or 0
+ * @param term the last frame's term
+ * @param position the position after the last record
  */
 public record LogEnd(long index, Term term, long position) implements Comparable<LogEnd> {
-    /** Of a log that never had a frame. */
+    /** The end of a new log. */
     public static final LogEnd EMPTY = new LogEnd(0, Term.NONE, 0);
 
     private static final Comparator<LogEnd> ORDER =

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A replica's way to the controller. Thread-safe; never blocks, never throws. What does not reach
- * the controller is sent again until it does, or until {@link #leave}.
+ * A replica's interface to the controller. Thread-safe; never blocks or throws. Requests are
+ * retried until they arrive or until {@link #leave}.
  */
 @ProviderType
 public interface Mastership {
@@ -40,87 +40,82 @@ public interface Mastership {
             };
 
     /**
-     * Reports this replica, with the identity that the node knows, and asks for decisions from now
-     * on. Once in a replica's life. Among replicas that never do nobody is elected: their strategy
-     * elects by itself.
+     * Registers this replica and subscribes to decisions. Call once per incarnation. The controller
+     * elects only among replicas that have joined.
      *
-     * @param end of the replica's log
-     * @param decisions called on any thread, one call after another, versions ascending, some left
-     *     out, and only such as know of this report as the replica's last: it takes no part before
-     *     the first. Must not block
+     * @param end the end of the replica's log
+     * @param decisions called serially on any thread, in ascending versions, possibly skipping
+     *     some; must not block. It receives only decisions that reflect this registration, and the
+     *     replica must not participate before the first
      */
     void join(LogEnd end, Consumer<GroupDecision> decisions);
 
     /**
-     * Instead of {@link #join}, for a strategy that elects by itself: asks to be told what is
-     * wanted of this replica and its group. Once in a replica's life.
+     * Subscribes a self-electing replica to its desired state, instead of {@link #join}. Call once
+     * per incarnation.
      */
     default void takeOrders(SelfElectedReplica replica) {
         // Nobody orders.
     }
 
     /**
-     * Asks, as master, to replace the in-sync set. It is confirmed only if the controller's
-     * decision is still the expected one; confirmed or refused, a decision with a higher version
-     * than expected tells, and none can come of it after that. Until then the request may still be
-     * carried out. Asking the same again is harmless.
+     * Requests, as master, a new in-sync set, provided that the controller's decision is still the
+     * expected one. The request is pending until a decision with a higher version shows the
+     * outcome. Idempotent.
      *
-     * @param inSync members, the master among them
+     * @param inSync members, including the master
      */
     void alterInSync(GroupDecision expected, Set<NodeId> inSync);
 
     /**
-     * Until when this node may act alone as master in a term: before that no other can be elected.
+     * Returns when this master's lease expires; no other master can be elected before.
      *
-     * @return in monotonic nanoseconds of this node's clock, at once too late when the clock has
-     *     jumped; {@link Long#MIN_VALUE} without a lease
+     * @return monotonic nanoseconds of this node's clock, already expired after a clock jump;
+     *     {@link Long#MIN_VALUE} without a lease
      */
     long leaseUntilNs(Term term);
 
     /**
-     * Whether this node, as master in a term, may answer producers or commit anything while its log
-     * ends at a position: a majority of the voters has heard how far it may go, so that they can
-     * tell what is lost with it at most. To be asked each time.
+     * Returns whether this master may acknowledge or commit with its log ending at a position. A
+     * majority of the voters must know an upper bound, to estimate the loss in an unclean election.
+     * Do not cache the result.
      */
     default boolean covers(Term term, long position) {
         return true;
     }
 
     /**
-     * As master, gives mastership to another replica that is in sync and gets all of the log. A
-     * decision tells that it has come about; otherwise this one goes on as master after two
-     * seconds. A replica that {@linkplain #takeOrders takes orders} is told instead.
+     * Starts a hand-over to an in-sync replica. A decision reports success; otherwise this master
+     * resumes after two seconds. A {@linkplain #takeOrders self-electing} replica is told to do it
+     * itself.
      *
-     * @return whether it is tried: only where the controller has made this one master, or orders
-     *     are taken
+     * @return false if this replica is neither a controller-elected master nor self-electing
      */
     default boolean handOver() {
         return false;
     }
 
     /**
-     * As master, asks for another strategy: its own has written the last frame that counts. When it
-     * has come about, decisions and wishes tell of another {@link Era}. Asked again until then.
+     * Requests, as master, the next strategy after the current one has written its final frame.
+     * Retried until the controller announces a new {@link Era}.
      */
     default void changeStrategy(NextEra next) {
         // Nobody decides.
     }
 
-    /**
-     * Tells, for the history of the group, that this replica takes messages as master in a term.
-     */
+    /** Records in the election history that this master accepts messages. */
     default void serves(Term term) {
         // Nobody remembers.
     }
 
     /**
-     * Tells, for the history of the group, that this replica had messages alone, and has cut them
-     * off its log for the master of a term.
+     * Records in the election history that this replica truncated messages to follow the master of
+     * a term.
      */
     default void cutOff(Term term, long messages) {
         // Nobody remembers.
     }
 
-    /** This replica takes no more part: nothing is sent or handed over for it any more. */
+    /** Ends participation; nothing more is sent or delivered for this replica. */
     void leave();
 }

@@ -8,18 +8,18 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** This node's way to the controller, for each of its replicas. Thread-safe. */
+/** Connects this node's replicas to the controller. Thread-safe. */
 @ProviderType
 public interface MastershipProvider {
 
     /**
-     * For one life of a replica, until {@link Mastership#leave}.
+     * Opens the interface for one incarnation of a replica, until {@link Mastership#leave}.
      *
-     * @param identity as it is at the start of that life
-     * @param logEnd of the replica's log now; asked again and again on any thread, must not block:
-     *     the longest log is elected
-     * @param ownOptions what this node's settings say, by name: it holds where the configuration
-     *     document says nothing
+     * @param identity the replica's identity at its start
+     * @param logEnd supplies the current log end for elections; polled on any thread and must not
+     *     block
+     * @param ownOptions this node's settings, which apply unless the cluster configuration
+     *     overrides them
      */
     Mastership open(
             GroupName group,
@@ -28,8 +28,8 @@ public interface MastershipProvider {
             Map<String, String> ownOptions);
 
     /**
-     * Asks to be told where the groups of which this node has a replica are not those of which it
-     * shall have one. It is told again about each second, until they are. Once.
+     * Subscribes to differences between this node's actual and desired replicas. Each is repeated
+     * about once a second until it is resolved. Call once.
      *
      * @param placements called on any thread; must not block
      */

@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a master asks the controller for when its strategy's log is over.
+ * A master's request for the next strategy epoch.
  *
- * @param before {@link Era#since} of the era that is over
- * @param term in which it is master
- * @param end of the log: a committed frame behind which nothing counts
- * @param holders replicas that are known to have the log up to there
- * @param strategy by which it goes on
+ * @param before the {@link Era#since} of the ending epoch
+ * @param term the master's term
+ * @param end the final committed frame
+ * @param holders the replicas known to have that frame
+ * @param strategy the next strategy
  * @param isSelfElected as in {@link Era}
  */
 public record NextEra(

@@ -6,9 +6,9 @@ import io.waystation.spi.NodeId;
 import java.util.List;
 
 /**
- * Which nodes shall have a replica of a group.
+ * The desired members of a group.
  *
- * @param members the preferred master first
+ * @param members preferred master first
  */
 public record Placement(GroupName group, List<NodeId> members) {
     public Placement {

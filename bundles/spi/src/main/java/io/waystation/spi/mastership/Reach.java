@@ -1,14 +1,13 @@
 package io.waystation.spi.mastership;
 
 /**
- * Which positions of a group's log its master may use, so that after an unclean election none is
- * used for a second time: what the lost replicas had lies before {@code start}.
+ * The log positions reserved for a master, so that none is reused after an unclean election.
  *
- * @param start a master whose log ends before it first writes a {@linkplain
- *     io.waystation.spi.log.EntryKind#HOLE hole} up to there
- * @param limit each record of the master ends before it; moved on long before it is reached
+ * @param start beyond all positions of lost replicas; a master with a shorter log first writes a
+ *     {@linkplain io.waystation.spi.log.EntryKind#HOLE gap} up to it
+ * @param limit the exclusive upper bound, which the controller advances well before it is reached
  */
 public record Reach(long start, long limit) {
-    /** Where nobody says anything about it. */
+    /** No restriction. */
     public static final Reach ANY = new Reach(0, Long.MAX_VALUE);
 }

@@ -40,7 +40,7 @@ public record ReplicaEra(
         return since.equals(Term.NONE);
     }
 
-    /** That was kept last; the first one where none was. */
+    /** Loads the saved epoch, or returns the first one. */
     public static ReplicaEra of(LogMeta meta) {
         byte[] kept = meta.get(NAME);
         if (kept == null) {
@@ -67,7 +67,7 @@ public record ReplicaEra(
         return nodes.stream().map(NodeId::value).collect(Collectors.joining(","));
     }
 
-    /** Durable on return. */
+    /** Saves this epoch durably. */
     public void keep(LogMeta meta) {
         String text =
                 Stream.of(

@@ -1,13 +1,13 @@
 package io.waystation.spi.mastership;
 
 /**
- * What tells whether a replica still has what it once had.
+ * Identifies a replica's data, to detect that it may have been lost.
  *
- * @param replicaId random, made with the replica's data folder
- * @param diskId of the device or volume that holds the folder
- * @param bootId of the operating system's start; another one after a power cut
- * @param stoppedCleanly whether the last life of the replica ended by a stop
- * @param forcesToDevice whether what it calls durable survives a power cut (flush {@code sync})
+ * @param replicaId random, created with the data directory
+ * @param diskId identifies the volume of that directory
+ * @param bootId identifies the operating system's boot
+ * @param stoppedCleanly whether the previous incarnation shut down cleanly
+ * @param forcesToDevice whether it fsyncs before acknowledging (flush {@code sync})
  */
 public record ReplicaIdentity(
         String replicaId,
@@ -16,12 +16,12 @@ public record ReplicaIdentity(
         boolean stoppedCleanly,
         boolean forcesToDevice) {
 
-    /** Whether this is the data folder that the other was, in the same place. */
+    /** Returns whether both describe the same data directory on the same volume. */
     public boolean isSameData(ReplicaIdentity other) {
         return replicaId.equals(other.replicaId) && diskId.equals(other.diskId);
     }
 
-    /** Whether the end of the log may be gone that there was in the life before. */
+    /** Returns whether the end of the previous incarnation's log may be lost. */
     public boolean mayLackTail(ReplicaIdentity before) {
         return !stoppedCleanly && !before.forcesToDevice && !bootId.equals(before.bootId);
     }

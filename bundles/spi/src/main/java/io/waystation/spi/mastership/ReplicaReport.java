@@ -1,4 +1,4 @@
 package io.waystation.spi.mastership;
 
-/** What a replica reports before it takes part. */
+/** A replica's registration with the controller. */
 public record ReplicaReport(ReplicaIdentity identity, LogEnd end) {}

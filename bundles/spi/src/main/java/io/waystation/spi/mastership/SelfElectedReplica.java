@@ -8,30 +8,27 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.Set;
 
 /**
- * What the controller has to do with a replica whose strategy elects by itself. Called on any
- * thread; must not block.
+ * The controller's interface to a self-electing replica. Called on any thread; methods must not
+ * block.
  */
 @ConsumerType
 public interface SelfElectedReplica {
 
-    /** As master, the nodes whose replicas elect and commit; nobody while it is not. */
+    /** Returns the voting members on the master, and an empty set elsewhere. */
     Set<NodeId> members();
 
-    /**
-     * What is wanted of its group. Told again and again; for a second it may be what was wanted
-     * before.
-     */
+    /** Receives the desired state. Called repeatedly; the state may be up to a second old. */
     void want(GroupWish wish);
 
-    /** As master, for how long it had known of no other before it became that. */
+    /** Returns, on the master, how long the group had no known master before this term. */
     default long withoutMasterNs() {
         return 0;
     }
 
     /**
-     * If this replica is master, it shall give its mastership to another.
+     * Requests a hand-over if this replica is master.
      *
-     * @param to null for any that is in sync
+     * @param to the target, or null for any in-sync replica
      */
     void handOver(@Nullable NodeId to);
 }

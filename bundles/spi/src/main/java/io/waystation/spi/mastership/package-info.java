@@ -1,7 +1,4 @@
-/**
- * Who is master of a group, and who may become it: what a replica and the controller owe each
- * other.
- */
+/** The contract between replicas and the controller: elections, leases and in-sync sets. */
 @Export
 @Version("0.1.0")
 @NullMarked

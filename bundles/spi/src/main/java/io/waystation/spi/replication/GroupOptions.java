@@ -8,25 +8,26 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What the configuration of a group tells its strategy.
+ * A group's replication options.
  *
- * @param minInSync the smallest in-sync set with which new writes are taken, at least 1
- * @param belowMinimum what happens with a smaller one
- * @param inSyncLagMs a slave that holds the commit back longer leaves the in-sync set; from 1
+ * @param minInSync the minimum in-sync set for writes; at least 1
+ * @param belowMinimum the behavior below that minimum
+ * @param inSyncLagMs how long a slave may delay commits before it leaves the in-sync set; at least
+ *     1
  */
 public record GroupOptions(int minInSync, BelowMinimum belowMinimum, int inSyncLagMs) {
     public static final GroupOptions DEFAULT = new GroupOptions(2, BelowMinimum.REFUSE, 1000);
 
     /**
-     * Beside these, where a strategy can also keep the promise of another: the name of the one
-     * whose promise the group goes by.
+     * The option that names the strategy whose guarantee applies, for a strategy that can act as
+     * another.
      */
     public static final String STRATEGY = "strategy";
 
-    /** Beside these, under each strategy: the age in hours at which messages go; 0 for none. */
+    /** The option for the maximum message age in hours; 0 is unlimited. */
     public static final String RETENTION_HOURS = "retentionHours";
 
-    /** Likewise, the size of the log beyond which the oldest messages go; 0 for none. */
+    /** The option for the maximum log size in bytes; 0 is unlimited. */
     public static final String RETENTION_BYTES = "retentionBytes";
 
     private static final String MIN_IN_SYNC = "minInSync";
@@ -35,9 +36,9 @@ public record GroupOptions(int minInSync, BelowMinimum belowMinimum, int inSyncL
 
     /** What a master does when too few replicas are in sync. */
     public enum BelowMinimum {
-        /** Takes no writes. */
+        /** Rejects writes. */
         REFUSE,
-        /** Goes on with those that there are, and raises an alarm. */
+        /** Continues with the remaining replicas and raises an alarm. */
         DEGRADE
     }
 
@@ -55,10 +56,10 @@ public record GroupOptions(int minInSync, BelowMinimum belowMinimum, int inSyncL
     }
 
     /**
-     * What holds when others are set over these.
+     * Returns these options with overrides.
      *
-     * @param others by name; names that are not known here are left out, whoever set them knew more
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when a value makes no sense
+     * @param others overrides by name; unknown names are ignored
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if a value is invalid
      */
     public GroupOptions with(Map<String, String> others) {
         try {

@@ -9,32 +9,31 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * What the replicas of this node had to cut off their logs and keep, for whoever decides what
- * becomes of it; a service while the broker runs. Any thread; blocks as long as there is something
- * to read. Throws {@link io.waystation.spi.WaystationException} ({@code ERROR}) when a file is
- * damaged or cannot be read.
+ * The broker's service for this node's quarantined log tails. Thread-safe; methods block on disk
+ * reads, and throw {@link io.waystation.spi.WaystationException} ({@code ERROR}) for a corrupt or
+ * unreadable file.
  */
 @ProviderType
 public interface GroupQuarantines {
 
-    /** Of all groups, each group's in the order of their names. */
+    /** Returns the tails of all groups, sorted by name within each group. */
     List<KeptTail> list();
 
-    /** The group whose log a tail was cut off; empty when there is no tail of that id. */
+    /** Returns the group of a tail, or empty for an unknown id. */
     Optional<GroupName> group(String id);
 
     /**
-     * Hands over its messages in the order of the log.
+     * Reads a tail's messages in log order.
      *
-     * @param messages answers whether it wants another one
-     * @return false when there is no tail of that id
+     * @param messages returns false to stop
+     * @return false for an unknown id
      */
     boolean read(String id, Predicate<KeptMessage> messages);
 
     /**
-     * Deletes it for good.
+     * Deletes a tail permanently.
      *
-     * @return false when there is no tail of that id
+     * @return false for an unknown id
      */
     boolean remove(String id);
 

@@ -5,22 +5,22 @@ import io.waystation.spi.Term;
 import java.nio.ByteBuffer;
 
 /**
- * A message in quarantine.
+ * A quarantined message.
  *
- * @param term of the master that wrote it
- * @param message as the RocketMQ protocol lays out what is stored
+ * @param term the term in which it was written
+ * @param message in RocketMQ's stored format
  */
 public record KeptMessage(Kind kind, Term term, ByteBuffer message) {
 
     /** How it came into the log. */
     public enum Kind {
-        /** It was sent, and stood in its queue. */
+        /** An ordinary message. */
         SENT,
-        /** It was sent to wait for its time. */
+        /** A scheduled message. */
         DELAYED,
-        /** It was sent to wait for the end of its transaction. */
+        /** A half message. */
         HALF,
-        /** It had waited, for its time or its transaction, and was put into its queue. */
+        /** A scheduled or half message that the broker had enqueued. */
         DELIVERED
     }
 }

@@ -6,17 +6,17 @@ import io.waystation.spi.Term;
 import java.util.List;
 
 /**
- * A tail that a replica cut off its log.
+ * A truncated log tail in quarantine.
  *
- * @param id names it among all of the node
- * @param term of its last frame: of the master that wrote it
- * @param cutBy term of the mastership for which it was cut
- * @param firstIndex of its frames
- * @param lastIndex of its frames
- * @param messages in it, those that wait for their time or their transaction among them
- * @param topics of these, by name
- * @param keptAtMs when it was cut, ms since 1970
- * @param bytes of its file
+ * @param id unique on this node
+ * @param term the term of its last frame
+ * @param cutBy the term of the master that caused the truncation
+ * @param firstIndex its first frame
+ * @param lastIndex its last frame
+ * @param messages the message count, including scheduled and half messages
+ * @param topics their topics, sorted
+ * @param keptAtMs the time of truncation, in epoch ms
+ * @param bytes the file size
  */
 public record KeptTail(
         String id,

@@ -5,19 +5,19 @@ import io.waystation.spi.log.LogFrame;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Keeps what a replica is about to cut off its log, so that nothing is lost unseen. */
+/** Preserves frames that a replica is about to truncate. */
 @ProviderType
 @FunctionalInterface
 public interface Quarantine {
 
     /**
-     * Keeps a divergent tail. Durable and whole on return, or not there; blocks. Called on the
-     * group's executor. Keeping the same tail again, after a crash before it was cut, is harmless.
+     * Stores a divergent tail atomically and durably. Blocks; call on the group's executor.
+     * Idempotent.
      *
-     * @param term of the mastership for which the tail is cut
-     * @param tail consecutive frames up to the end of the log; can be read once or more
-     * @throws io.waystation.spi.WaystationException {@code RETRY} when there is no room: nothing
-     *     may be cut
+     * @param term the term of the master that causes the truncation
+     * @param tail consecutive frames up to the log end; may be iterated more than once
+     * @throws io.waystation.spi.WaystationException {@code RETRY} if there is no room; the log must
+     *     not be truncated then
      */
     void keep(Term term, Iterable<LogFrame> tail);
 }

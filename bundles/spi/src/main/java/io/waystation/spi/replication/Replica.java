@@ -18,23 +18,21 @@ import java.util.Map;
 public interface Replica extends AutoCloseable {
 
     /**
-     * Takes part from now on. The group's store is open; nothing behind its applied index has been
-     * applied.
+     * Starts replication. The store is open, and applied up to its applied index.
      *
-     * @throws io.waystation.spi.WaystationException of whatever category: the group stops on this
-     *     node. What may pass, such as a full disk, is tried again later by the replica itself
+     * @throws io.waystation.spi.WaystationException any category stops the group on this node, so
+     *     the replica must retry transient failures, such as a full disk, itself
      */
     void start();
 
     /**
-     * Replicates a record; only while this replica is master in this term. The strategy gives it
-     * the next index.
+     * Replicates a record at the next index. Called only while this replica is master in the term.
      *
-     * @param term as {@link ReplicaListener#onMaster} gave it
-     * @param record starts where the log ends. Its bytes are valid until this returns
-     * @throws io.waystation.spi.WaystationException {@code RETRY} when it was not taken: nothing
-     *     was appended, and who sent it is told the message and tries again. Any other category
-     *     stops the group on this node
+     * @param term as passed to {@link ReplicaListener#onMaster}
+     * @param record starts at the log end; valid until this returns
+     * @throws io.waystation.spi.WaystationException {@code RETRY} if nothing was appended; the
+     *     client receives the exception's message and retries. Other categories stop the group on
+     *     this node
      */
     void propose(Term term, BatchRecord record);
 
@@ -52,23 +50,22 @@ public interface Replica extends AutoCloseable {
     void receive(NodeId from, ByteBuffer message);
 
     /**
-     * The connection to another node is gone, and with it what was under way on it; nothing that
-     * was sent on it comes after this.
+     * Reports a lost connection. Messages in flight on it are lost; none arrives after this call.
      */
     default void disconnected(NodeId peer) {
         // For a strategy that needs no sign of it.
     }
 
     /**
-     * As master: up to which index each other replica that follows has told to hold the log, as
-     * durably as the group wants it. To be shown, nothing else.
+     * Returns, on the master, the last durable index that each follower has reported. For display
+     * only.
      */
     default Map<NodeId, Long> followers() {
         return Map.of();
     }
 
     /**
-     * Takes no more part, in bounded time. Batches in flight stay in the log; the next instance
+     * Stops replication in bounded time. Batches in flight stay in the log; the next instance
      * resolves them.
      */
     @Override

@@ -9,15 +9,13 @@ import io.waystation.spi.log.MessageLog;
 import java.util.List;
 
 /**
- * What a replica is given.
+ * The resources of a replica.
  *
- * @param members all nodes that have a replica of the group as it is configured, this one among
- *     them, the preferred master first
- * @param executor the group's: owns its state. The replica may queue work of its own there
- * @param log of this replica; the strategy is its only writer
- * @param forcesToDevice whether what the log calls durable survives a power cut; else only the
- *     process
- * @param ports to other nodes
+ * @param members the configured members including this node, preferred master first
+ * @param executor the group's executor, which owns its state; the replica may queue tasks on it
+ * @param log the replica's log; the strategy is its only writer
+ * @param forcesToDevice whether durable writes survive a power failure, not only a process crash
+ * @param ports access to other nodes
  * @param listener the broker
  */
 public record ReplicaContext(

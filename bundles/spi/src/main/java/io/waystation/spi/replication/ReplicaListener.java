@@ -11,28 +11,26 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.Set;
 
 /**
- * What a strategy tells the broker about its replica. May be called from any thread, also from
- * within a call to the replica; takes effect on the group's executor, in the order of the calls.
- * Never throws, never blocks.
+ * Notifies the broker of a replica's events. Thread-safe and reentrant; calls take effect in order
+ * on the group's executor. Never throws or blocks.
  */
 @ProviderType
 public interface ReplicaListener {
 
-    /** Frames up to an index are committed. Never goes back; a call with a lower one is ignored. */
+    /** Reports that frames up to an index are committed. A lower index than before is ignored. */
     void onCommitted(long index);
 
     /**
-     * Producers of records that end at or before a position may be answered, though not all of them
-     * are committed: for a strategy whose promise is less than that. Everything else waits for the
-     * commit. Only while master.
+     * Allows sends in records up to a position to be acknowledged before their commit, for
+     * asynchronous replication. All other requests wait for the commit. Master only.
      */
     void onAcknowledged(long position);
 
     /**
-     * What is proposed and not committed stays in the log and may commit, but not as its producers
-     * were promised: they get a retryable error now. Only while master.
+     * Fails the requests in flight with a retryable error, because their guarantee cannot be met.
+     * Their records stay in the log and may still commit. Master only.
      *
-     * @param why for the person who reads the client's error
+     * @param why the error text for clients
      */
     void onDoubt(String why);
 
@@ -43,39 +41,36 @@ public interface ReplicaListener {
     void onMaster(Term term);
 
     /**
-     * This replica is not, or no longer, master. What was proposed and is not committed may be cut
-     * off or commit later; its producers get a retryable error.
+     * Reports that this replica is not master. Uncommitted proposals may be truncated or commit
+     * later; their producers get a retryable error.
      *
-     * @param master if it is known
+     * @param master the master, if known
      */
     void onSlave(Term term, @Nullable NodeId master);
 
     /**
-     * Whether all that was told by {@link #onMaster} and {@link #onSlave} has taken effect. What is
-     * proposed before that belongs to a mastership that is over, though the next one may be of the
-     * same term.
+     * Returns whether all calls of {@link #onMaster} and {@link #onSlave} have taken effect.
+     * Earlier proposals belong to a previous mastership, even if the term is the same.
      */
     boolean isMastershipKnown();
 
     /**
-     * This replica cannot follow: what its log lacks is no longer kept anywhere as frames. The
-     * broker copies another replica's store beside its own, and puts it in the place of its own if
-     * this replica still has to be rebuilt by then: it keeps what was not applied in quarantine,
-     * closes the replica and makes another, which is a new one for the controller. Only while
-     * slave; told again, as long as it holds, when that has failed.
+     * Requests a rebuild, because the frames that this slave lacks no longer exist. The broker
+     * downloads a snapshot and, if the rebuild is still needed, quarantines unapplied frames,
+     * replaces the store and opens a replica with a new identity. Repeat the call while the
+     * condition persists.
      *
-     * @param from node whose store is to be copied
+     * @param from the node that supplies the snapshot
      */
     void onRebuild(NodeId from);
 
     /**
-     * Which replicas follow so closely that each could take over, as this master knows: to be
-     * shown, nothing else. For a strategy that has not joined {@link
-     * io.waystation.spi.mastership.Mastership}, whose decisions say so.
+     * Reports the replicas that could take over, for display only. For strategies that have not
+     * joined {@link io.waystation.spi.mastership.Mastership}.
      */
     void onInSync(Set<NodeId> inSync);
 
-    /** The replica cannot go on; the group stops on this node and says why. */
+    /** Reports a fatal error, which stops the group on this node. */
     void onFailure(WaystationException cause);
 
     /** Returns where the strategy raises alarms. They are cleared when the replica is closed. */

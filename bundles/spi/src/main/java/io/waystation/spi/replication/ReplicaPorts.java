@@ -5,12 +5,11 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.mastership.Mastership;
 
 /**
- * A replica's ways to the world beyond its own node.
+ * A replica's access to the rest of the cluster.
  *
- * @param options of its group, as this node's settings say; what a decision of the controller names
- *     goes before them
- * @param transport to the same group's replicas on other nodes
- * @param mastership to the controller
+ * @param options this node's settings for the group; the controller's options override them
+ * @param transport connects to the group's other replicas
+ * @param mastership connects to the controller
  */
 public record ReplicaPorts(
         GroupOptions options,
@@ -18,7 +17,7 @@ public record ReplicaPorts(
         Mastership mastership,
         Quarantine quarantine) {
 
-    /** Of a group of one: there is nobody. */
+    /** The ports of a standalone group. */
     public static final ReplicaPorts ALONE =
             new ReplicaPorts(
                     GroupOptions.DEFAULT,
@@ -29,7 +28,7 @@ public record ReplicaPorts(
                                 Category.ERROR, "A group of one has no other log to follow");
                     });
 
-    /** The same with another way to the controller. */
+    /** Returns a copy with another controller interface. */
     public ReplicaPorts with(Mastership other) {
         return new ReplicaPorts(options, transport, other, quarantine);
     }

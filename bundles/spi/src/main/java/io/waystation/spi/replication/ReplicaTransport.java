@@ -12,12 +12,12 @@ import java.nio.ByteBuffer;
 public interface ReplicaTransport {
 
     /**
-     * Sends a message; messages between two nodes stay in order, and may be lost only with the
-     * connection, of which {@link Replica#disconnected} tells both ends. A connection that is gone
-     * is made again without being asked for.
+     * Sends a message. Messages between two nodes stay in order and are lost only with the
+     * connection, which {@link Replica#disconnected} reports at both ends. Connections are
+     * re-established automatically.
      *
      * @param message copied before this returns
-     * @return false when it was not taken: no connection, or the peer's buffer is at its bound
+     * @return false if there is no connection or the send buffer is full
      */
     boolean send(NodeId to, ByteBuffer message);
 }

@@ -2,13 +2,13 @@ package io.waystation.spi.replication;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** A way to replicate a group's log: an OSGi service that a plugin brings. Thread-safe. */
+/** A replication strategy, which a plugin registers as an OSGi service. Thread-safe. */
 @ConsumerType
 public interface ReplicationStrategy {
 
     /**
-     * As the configuration of groups names it: {@code single}, {@code sync}, {@code async}, {@code
-     * raft} or yours. Always the same, and brought by one bundle at a time.
+     * Returns the name used in group configuration, such as {@code sync}. It must be constant, and
+     * only one bundle at a time may provide it.
      */
     String name();
 
@@ -18,19 +18,19 @@ public interface ReplicationStrategy {
     }
 
     /**
-     * Whether its replicas can keep the promise of another strategy while they work, as {@link
-     * GroupOptions#STRATEGY} names it. Otherwise the group's log is handed over to that strategy.
+     * Returns whether running replicas can switch to another strategy's guarantee, as named by
+     * {@link GroupOptions#STRATEGY}. Otherwise the log is handed over to that strategy.
      */
     default boolean canActAs(String strategy) {
         return false;
     }
 
     /**
-     * Makes this node's replica of a group. Must not block; the replica does nothing before {@link
-     * Replica#start}.
+     * Creates this node's replica of a group. Must not block; the replica does nothing before
+     * {@link Replica#start}.
      *
-     * @throws io.waystation.spi.WaystationException when this strategy cannot serve the group as it
-     *     is configured: the group stops on this node and says why
+     * @throws io.waystation.spi.WaystationException if the strategy does not support the group's
+     *     configuration; the group stops on this node
      */
     Replica open(ReplicaContext context);
 }

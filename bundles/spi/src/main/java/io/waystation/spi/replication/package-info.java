@@ -1,9 +1,8 @@
 /**
- * What a replication strategy and the appliance owe each other: a {@link
- * io.waystation.spi.replication.ReplicationStrategy} makes a {@link
- * io.waystation.spi.replication.Replica} for each group of a node, which gets records to replicate,
- * writes the group's {@link io.waystation.spi.log.MessageLog}, and tells a {@link
- * io.waystation.spi.replication.ReplicaListener} what is committed and who is master.
+ * The contract of replication plugins. A {@link io.waystation.spi.replication.ReplicationStrategy}
+ * creates a {@link io.waystation.spi.replication.Replica} for each group of a node. The replica
+ * writes the group's {@link io.waystation.spi.log.MessageLog} and reports commits and mastership to
+ * a {@link io.waystation.spi.replication.ReplicaListener}.
  */
 @Export
 @Version("0.1.0")

@@ -5,12 +5,12 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 
 /**
- * Where clients reach one replica.
+ * The client endpoint of one replica.
  *
- * @param cluster its name as clients and tools see it
- * @param brokerId 0 for the master, more for slaves
+ * @param cluster the cluster name that clients see
+ * @param brokerId 0 for the master, positive for slaves
  * @param address {@code host:port} of the broker's RocketMQ port
- * @param term under which it is what it is
+ * @param term the term in which it has this role
  */
 public record BrokerRoute(
         String cluster,

@@ -2,10 +2,10 @@ package io.waystation.spi.route;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Tells the servers of a node which addresses belong to which zone; a service on each node. */
+/** The node service that maps client addresses to zones. */
 @ProviderType
 public interface ClientNetworks {
 
-    /** The networks as they are now. Any thread; never blocks, and is asked for each request. */
+    /** Returns the current networks. Called for each request; thread-safe and non-blocking. */
     ZoneNetworks now();
 }

@@ -6,15 +6,15 @@ import java.net.InetAddress;
 import java.util.Locale;
 
 /**
- * In which zone a client is: where it says, else where its address belongs, else where the one that
- * it asks says. Names of zones are the same in large and small letters. Thread-safe; never blocks.
+ * Determines a client's zone: the declared one, else that of its address, else a default. Zone
+ * names are case-insensitive. Thread-safe and non-blocking.
  */
 public final class ClientZones {
     private final String otherwise;
     private final ClientNetworks networks;
 
     /**
-     * @param otherwise zone of a client of which nothing is known
+     * @param otherwise the default zone
      */
     public ClientZones(String otherwise, ClientNetworks networks) {
         this.otherwise = canonical(otherwise);
@@ -22,7 +22,7 @@ public final class ClientZones {
     }
 
     /**
-     * @param declared what the client says; null or blank: nothing
+     * @param declared the zone that the client declares; may be null or blank
      */
     public String of(@Nullable String declared, InetAddress address) {
         if (declared != null && !declared.isBlank()) {
@@ -32,7 +32,7 @@ public final class ClientZones {
         return zone == null ? otherwise : zone;
     }
 
-    /** By which addresses belong to zones now. */
+    /** Returns the current mapping of addresses to zones. */
     public ZoneNetworks networks() {
         return networks.now();
     }

@@ -11,9 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What brokers publish for name servers to answer from, and what they know of each other by it:
- * soft state that its owner can always publish again. What carries an older term than what is known
- * is ignored. Thread-safe; does not block.
+ * The routes that brokers publish and name servers serve. This is soft state, which its owner can
+ * republish. Updates with an older term are ignored. Thread-safe and non-blocking.
  */
 @ProviderType
 public interface RouteRegistry {
@@ -22,21 +21,21 @@ public interface RouteRegistry {
     void publish(BrokerRoute route);
 
     /**
-     * Publishes topics of a group that were made or changed.
+     * Publishes created or changed topics of a group.
      *
-     * @param term of the group's master that says so
+     * @param term the publishing master's term
      */
     void publishTopics(GroupName group, Term term, Collection<TopicRoute> topics);
 
-    /** Publishes that topics of a group are gone. */
+    /** Withdraws deleted topics of a group. */
     void withdrawTopics(GroupName group, Term term, Collection<String> topics);
 
     /** Publishes that a replica stops. */
     void withdraw(GroupName group, NodeId node, Term term);
 
     /**
-     * The replicas of a group that clients can reach, as far as this node has been told. A master
-     * that another has followed is not among them until it says what it is now.
+     * Returns a group's reachable replicas, as known to this node. A superseded master is omitted
+     * until it publishes its new role.
      */
     Collection<BrokerRoute> replicas(GroupName group);
 

@@ -12,10 +12,10 @@ package io.waystation.spi.route;
 public record TopicRoute(
         String topic, int readQueues, int writeQueues, int permissions, int systemFlag) {
 
-    /** Clients write and read in their own zone as long as it can be. Not told to clients. */
+    /** Marks a local-first topic. Not sent to clients. */
     public static final int LOCAL_FIRST = 16;
 
-    /** Made by a first send, and so for all groups. Not told to clients. */
+    /** Marks an automatically created topic, which all groups host. Not sent to clients. */
     public static final int AUTOMATIC = 32;
 
     public boolean isLocalFirst() {

@@ -54,9 +54,9 @@ public final class ZoneNetworks {
     }
 
     /**
-     * @param networks {@code zone@address/bits} each; the smallest that holds an address counts, of
-     *     equal ones the first
-     * @throws WaystationException ({@code ERROR}) when one of them is something else
+     * @param networks each as {@code zone@address/bits}; the longest matching prefix wins, then the
+     *     first
+     * @throws WaystationException ({@code ERROR}) if an entry is malformed
      */
     public static ZoneNetworks of(List<String> networks) {
         return new ZoneNetworks(
@@ -66,7 +66,7 @@ public final class ZoneNetworks {
                         .toList());
     }
 
-    /** The zone of an address, {@linkplain ClientZones#canonical canonical}; null: of none. */
+    /** Returns the {@linkplain ClientZones#canonical canonical} zone of an address, or null. */
     @Nullable String zoneOf(InetAddress address) {
         if (networks.isEmpty()) {
             return null;

@@ -1,4 +1,4 @@
-/** Where clients go: what brokers publish and name servers answer from. */
+/** Routes that brokers publish and name servers serve. */
 @Export
 @Version("0.1.0")
 @NullMarked

@@ -5,27 +5,24 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Backups that lie in folders of this machine, whoever has made them. Any thread; blocks as long as
- * there is something to read.
- */
+/** Reads backups in local directories. Thread-safe; methods block on disk reads. */
 @ProviderType
 public interface BackupArchive {
 
     /**
-     * The backups that a folder holds, one in each folder below, or is.
+     * Returns the backup in a directory, or those in its subdirectories.
      *
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when there is none, or one is
-     *     not whole
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if there is none, or one is
+     *     incomplete
      */
     List<StoredBackup> in(Path folder);
 
     /**
-     * Reads every file of a backup for its checksum, then every message.
+     * Verifies the checksum of every file, then reads every message.
      *
-     * @param folder of the backup itself
-     * @return how many messages it holds
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) with what is wrong, by file
+     * @param folder the backup's directory
+     * @return the message count
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) naming each corrupt file
      */
     long verify(Path folder, BackupProgress progress);
 }

@@ -4,9 +4,9 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 
 /**
- * Where a backup comes from.
+ * The source of a backup.
  *
- * @param strategy how the group replicates
- * @param timeMs when it was begun, ms since 1970
+ * @param strategy the group's replication strategy
+ * @param timeMs the start time, in epoch ms
  */
 public record BackupOrigin(NodeId node, GroupName group, String strategy, long timeMs) {}

@@ -2,16 +2,16 @@ package io.waystation.spi.store;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Hears how far a backup is, on the thread that makes it. */
+/** Receives a backup's progress, on the thread that runs it. */
 @FunctionalInterface
 @ConsumerType
 public interface BackupProgress {
 
     /**
-     * More was copied.
+     * Reports progress.
      *
-     * @param bytes so far
-     * @param bytesTotal in the end
+     * @param bytes the bytes copied so far
+     * @param bytesTotal the total to copy
      */
     void copied(long bytes, long bytesTotal);
 }

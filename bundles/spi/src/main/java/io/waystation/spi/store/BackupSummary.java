@@ -1,10 +1,10 @@
 package io.waystation.spi.store;
 
 /**
- * What a backup holds.
+ * The content of a backup.
  *
- * @param position everything before it is there
- * @param files how many
- * @param bytes of all of them
+ * @param position the exclusive end position in the log
+ * @param files the file count
+ * @param bytes their total size
  */
 public record BackupSummary(long position, int files, long bytes) {}

@@ -8,13 +8,12 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Backs up the groups of this node; a service while they are open. Any thread; blocks as long as
- * there is something to copy.
+ * The broker's service for backing up this node's groups. Thread-safe; methods block while copying.
  */
 @ProviderType
 public interface GroupBackups {
 
-    /** How each group of which this node has a replica replicates, by its name. */
+    /** Returns the replication strategy of each group on this node. */
     Map<GroupName, String> strategies();
 
     /**

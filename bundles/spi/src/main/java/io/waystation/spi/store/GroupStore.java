@@ -27,32 +27,30 @@ public interface GroupStore extends AutoCloseable {
     long appliedIndex();
 
     /**
-     * Takes a committed frame: indexes its messages and makes its changes of state, as one step for
-     * readers and for what a crash can leave. Frames without a record are applied too, so that
-     * indexes have no gaps.
+     * Applies a committed frame: indexes its messages and changes the state, atomically for readers
+     * and across crashes. Frames without a record are applied too, so that indexes have no gaps.
      *
      * @param index {@code appliedIndex + 1}
      * @param record null for a frame without one
-     * @param changes of the state; not kept by the store after this returns. Keys that begin with 0
-     *     are the store's own
-     * @throws WaystationException {@code FATAL} when the store can no longer be written
+     * @param changes not retained after this returns. Keys that begin with 0 are reserved
+     * @throws WaystationException {@code FATAL} if the store can no longer be written
      */
     void apply(long index, @Nullable BatchRecord record, StateChanges changes);
 
     /**
-     * The queue's index; made when it is first asked for. Stays the same object while the store is
+     * Returns a queue's index, creating it on first use. The instance is stable while the store is
      * open.
      */
     QueueIndex queue(long queue);
 
-    /** The messages by place and by key. */
+    /** Returns lookups by position, key and time. */
     MessageFinder finder();
 
     StateTable state();
 
     /**
-     * Everything before the position may go, and can no longer be read. Durable with the next
-     * applied frames.
+     * Makes everything before a position unreadable and eligible for deletion. Durable with the
+     * next applied frames.
      */
     void trim(long position);
 
@@ -67,20 +65,18 @@ public interface GroupStore extends AutoCloseable {
     }
 
     /**
-     * Writes a copy of the store, as of one moment, into a folder that does not exist yet, while
-     * reading and writing go on. A store opened on that folder continues from there. Blocks until
-     * it is durable.
+     * Writes a consistent snapshot to a new directory while reads and writes continue. The
+     * directory can be opened as a store. Blocks until it is durable.
      */
     void snapshot(Path folder);
 
     /**
-     * Writes a copy that stands for itself into a folder that is empty or does not exist, while
-     * reading and writing go on: a snapshot whose files are linked to none of the store's, and a
-     * manifest that says where it comes from and knows each file. The manifest comes last: without
-     * it there is no backup. Blocks until all of it is durable; one at a time.
+     * Writes a self-contained backup to an empty or new directory while reads and writes continue.
+     * It shares no files with the store, and is valid only once its manifest is written, which
+     * happens last. Blocks until it is durable; only one backup runs at a time.
      *
-     * @throws WaystationException ({@code ERROR}) when the folder holds something, has no room or
-     *     cannot be written; what was written is removed then
+     * @throws WaystationException ({@code ERROR}) if the directory is not empty, full or
+     *     unwritable; partial output is removed
      */
     BackupSummary backup(Path folder, BackupOrigin origin, BackupProgress progress);
 
@@ -100,10 +96,7 @@ public interface GroupStore extends AutoCloseable {
         return () -> StoreScrub.DONE;
     }
 
-    /**
-     * Writes what is still in memory and closes. What was durable is there when the store is opened
-     * again.
-     */
+    /** Flushes and closes the store. */
     @Override
     void close();
 }

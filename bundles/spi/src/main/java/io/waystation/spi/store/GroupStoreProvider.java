@@ -12,11 +12,10 @@ import java.nio.file.Path;
 public interface GroupStoreProvider {
 
     /**
-     * Opens a group's store, making it when the folder holds none, and recovers what a crash left.
-     * Blocks.
+     * Opens or creates a group's store, recovering after a crash. Blocks.
      *
-     * @throws WaystationException {@code ERROR} when another process has it open, {@code FATAL}
-     *     when it is damaged: the message names the file and what to do
+     * @throws WaystationException {@code ERROR} if another process has it open; {@code FATAL} if it
+     *     is corrupt, with the file and the remedy
      */
     GroupStore open(GroupName group, Path folder);
 

@@ -11,26 +11,26 @@ import java.util.function.LongPredicate;
 public interface MessageFinder {
 
     /**
-     * Hands over the message whose entry starts at a position.
+     * Reads the message whose entry starts at a position.
      *
-     * @return false when there is none: never was, is not applied yet, or is trimmed
+     * @return false if there is none, or it is not applied or already trimmed
      */
     boolean at(long position, MessageSink sink);
 
     /**
-     * Hands over the body of an entry of another kind that starts at a position; it is valid only
-     * until the call returns.
+     * Reads the body of another kind of entry at a position; the buffer is valid only during the
+     * call.
      *
      * @param kind see {@link io.waystation.spi.log.EntryKind}
-     * @return false when there is none of that kind: never was, is not applied yet, or is trimmed
+     * @return false if there is none of that kind, or it is not applied or already trimmed
      */
     boolean entryAt(long position, int kind, Consumer<ByteBuffer> body);
 
     /**
-     * Walks over the positions of messages that carry a key with this hash (or one that collides
-     * with it: the caller compares), newest first.
+     * Visits the positions of messages with a key hash, newest first. The caller must filter hash
+     * collisions.
      *
-     * @param position called for each; false ends the walk
+     * @param position returns false to stop
      */
     void byKey(long keyHash, long fromMs, long toMs, LongPredicate position);
 

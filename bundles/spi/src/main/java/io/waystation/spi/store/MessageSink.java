@@ -4,16 +4,15 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 import java.nio.ByteBuffer;
 
-/** Takes messages out of the store, on the reader's thread. */
+/** Receives messages from the store, on the reader's thread. */
 @FunctionalInterface
 @ConsumerType
 public interface MessageSink {
 
     /**
-     * @param offset in its queue
-     * @param message the stored message, checked to be what was once written; valid only until this
-     *     returns
-     * @return whether it was taken. One that was not is passed over and does not count
+     * @param offset the message's offset in its queue
+     * @param message the stored message, checksum verified; valid only during the call
+     * @return false to skip it, so that it does not count towards the limits
      */
     boolean accept(long offset, ByteBuffer message);
 }

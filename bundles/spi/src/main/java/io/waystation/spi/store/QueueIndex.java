@@ -6,8 +6,8 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.function.IntPredicate;
 
 /**
- * The applied messages of one queue. Thread-safe. Offsets are dense, but for holes after a lossy
- * promotion.
+ * The applied messages of one queue. Thread-safe. Offsets are dense, except for gaps after an
+ * unclean election or site failover.
  */
 @ProviderType
 public interface QueueIndex {
@@ -22,11 +22,10 @@ public interface QueueIndex {
     boolean isInMemory(long offset);
 
     /**
-     * Reads messages from an offset on.
+     * Reads messages starting at an offset.
      *
-     * @param tags messages whose tags have a hash that this refuses are passed over without being
-     *     read
-     * @return where it stopped
+     * @param tags filters by tag hash before a message is read
+     * @return the progress of the read
      */
     QueueRead read(long offset, Limits limits, IntPredicate tags, MessageSink sink);
 
@@ -72,12 +71,11 @@ public interface QueueIndex {
     }
 
     /**
-     * The first hole that ends behind an offset; null when there is none, as nearly always. May
-     * read from the disk where there is one.
+     * Returns the first gap that ends after an offset, or null. May read from disk if there is one.
      */
     @Nullable Hole holeFrom(long offset);
 
-    /** How many offsets lie in holes, from one on. */
+    /** Returns how many offsets from this one on are in gaps. */
     default long holesFrom(long offset) {
         long count = 0;
         for (Hole hole = holeFrom(offset); hole != null; hole = holeFrom(hole.end())) {
@@ -86,33 +84,33 @@ public interface QueueIndex {
         return count;
     }
 
-    /** The offset before another one: that of a message, where there is one before it. */
+    /** Returns the previous offset, skipping a gap. */
     default long before(long offset) {
         Hole hole = holeFrom(offset - 1);
         return (hole == null || hole.start() >= offset ? offset : hole.start()) - 1;
     }
 
     /**
-     * Offsets that no message has or will ever have.
+     * A gap: offsets that no message will ever have.
      *
-     * @param end behind the last one: the next message's
+     * @param end exclusive; the offset of the next message
      */
     record Hole(long start, long end) {}
 
     /**
-     * How far a read goes.
+     * The limits of a read.
      *
-     * @param messagesMax messages taken by the sink, at least 1
-     * @param bytesMax of messages taken; the first is taken even when it is larger
-     * @param scannedMax messages looked at, taken or not, at least 1
+     * @param messagesMax messages accepted by the sink; at least 1
+     * @param bytesMax their total size; the first message may exceed it
+     * @param scannedMax messages examined; at least 1
      */
     record Limits(int messagesMax, int bytesMax, int scannedMax) {}
 
     /**
-     * What a read did.
+     * The result of a read.
      *
-     * @param nextOffset where the next read goes on: everything before it was taken or passed over
-     * @param count messages taken
+     * @param nextOffset where the next read continues
+     * @param count the messages accepted
      */
     record QueueRead(long nextOffset, int count) {}
 }

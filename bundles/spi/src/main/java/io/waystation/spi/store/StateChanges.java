@@ -7,10 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/**
- * Changes of the state that one frame makes, in order. For one thread; used again after {@link
- * #clear}.
- */
+/** The ordered state changes of one frame. Not thread-safe; reusable after {@link #clear}. */
 public final class StateChanges {
     /** Maximum length of a key. */
     public static final int KEY_BYTES_MAX = 400;
@@ -19,12 +16,12 @@ public final class StateChanges {
     private final List<byte @Nullable []> values = new ArrayList<>();
     private final BitSet isNew = new BitSet();
 
-    /** Sees one change after the other. */
+    /** Visits changes in order. */
     @FunctionalInterface
     public interface Visitor {
         /**
-         * @param value null when the key goes
-         * @param isNew whether the key {@linkplain #putNew is said not to be there}
+         * @param value null for a deletion
+         * @param isNew whether the key was {@linkplain #putNew declared new}
          */
         void change(byte[] key, byte @Nullable [] value, boolean isNew);
     }
@@ -38,8 +35,8 @@ public final class StateChanges {
     }
 
     /**
-     * The same for a key that is not there now, for certain: when it goes again soon, as those of
-     * things under way do, a store need not write either change to the disk.
+     * Inserts a key that must not exist. If it is deleted soon, the store can skip both disk
+     * writes.
      */
     public void putNew(byte[] key, byte[] value) {
         isNew.set(keys.size());
@@ -61,7 +58,7 @@ public final class StateChanges {
         isNew.clear();
     }
 
-    /** Calls back with each key and its new value, null when it goes. */
+    /** Visits each key with its new value, or null for a deletion. */
     public void forEach(BiConsumer<byte[], byte @Nullable []> change) {
         visit((key, value, isNewKey) -> change.accept(key, value));
     }

@@ -1,17 +1,16 @@
 package io.waystation.spi.store;
 
 /**
- * How a store does, for metrics and for pacing.
+ * A store's status, for metrics and throttling.
  *
- * @param appendedPosition end of the log
- * @param appliedPosition end of what was applied
- * @param storedPosition end of what is in LMDB; a hole behind it is taken for stored
- * @param trimmedPosition start of what can be read
- * @param holeBytes between what is trimmed and what was applied, that no record takes
- * @param bytesOnDisk of all its files
- * @param storeWaitNs time that appends have waited for LMDB so far, in all
- * @param isDiskFull whether the last write failed for want of space; ends by itself when there is
- *     space again
+ * @param appendedPosition the end of the log
+ * @param appliedPosition the end of the applied records
+ * @param storedPosition the end of the records in LMDB, including a following gap
+ * @param trimmedPosition the first readable position
+ * @param holeBytes the size of gaps between the trimmed and applied positions
+ * @param bytesOnDisk the size of all files
+ * @param storeWaitNs the total time that appends have waited for LMDB
+ * @param isDiskFull whether the last write failed for lack of space; clears automatically
  */
 public record StoreStatus(
         long appendedPosition,

@@ -2,5 +2,5 @@ package io.waystation.spi.store;
 
 import java.nio.file.Path;
 
-/** A backup that lies in a folder of its own. */
+/** A backup and its directory. */
 public record StoredBackup(Path folder, BackupOrigin origin, BackupSummary summary) {}

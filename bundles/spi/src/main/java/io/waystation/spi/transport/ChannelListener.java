@@ -6,10 +6,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 import java.nio.ByteBuffer;
 
-/**
- * Hears what comes on a channel. Called on I/O threads, for one peer one call after another; must
- * not block.
- */
+/** Receives a channel's events. Called on I/O threads, serially per peer; must not block. */
 @ConsumerType
 public interface ChannelListener {
 
@@ -19,16 +16,16 @@ public interface ChannelListener {
     void received(NodeId from, ByteBuffer message);
 
     /**
-     * There is a connection to a node on which this channel is open, too; told at once, after the
-     * opening, for those that there are.
+     * Reports a connected node on which this channel is open. Also called for existing connections
+     * when the channel opens.
      */
     default void connected(NodeId peer) {
         // For those that speak first.
     }
 
     /**
-     * The connection to a node is gone, or its end of the channel was closed, and with it what was
-     * under way in both directions; nothing that was sent before comes after this.
+     * Reports a lost connection or a closed remote end. Messages in flight are lost in both
+     * directions; none arrives after this call.
      */
     void disconnected(NodeId peer);
 }

@@ -11,20 +11,19 @@ import java.nio.ByteBuffer;
 public interface NodeChannel extends AutoCloseable {
 
     /**
-     * Sends a message. Messages to one node stay in order, and may be lost only with the
-     * connection, of which {@link ChannelListener#disconnected} tells both ends. A connection that
-     * is gone is made again without being asked for.
+     * Sends a message. Messages to one node stay in order and are lost only with the connection,
+     * which {@link ChannelListener#disconnected} reports at both ends. Connections are
+     * re-established automatically.
      *
      * @param message copied before this returns; up to 16 MiB
-     * @return false when it was not taken: no connection, or what waits for that node on this
-     *     channel is at its bound
+     * @return false if there is no connection or the channel's send buffer is full
      */
     boolean send(NodeId to, ByteBuffer message);
 
     /** Whether there is a connection to a node on which this channel is open, too. */
     boolean isConnected(NodeId node);
 
-    /** Nothing is received any more, and calls that are under way have ended on return. */
+    /** Stops receiving, and waits for running listener calls. */
     @Override
     void close();
 }

@@ -9,30 +9,27 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.Set;
 
 /**
- * This node's connections to the other nodes of its cluster, one to each, shared by all channels. A
- * node that is alone has one, too: nobody is ever reached through it. Thread-safe.
+ * This node's connections to the other nodes, one per node, shared by all channels. A standalone
+ * node has a transport without peers. Thread-safe.
  */
 @ProviderType
 public interface NodeTransport {
 
     NodeId self();
 
-    /**
-     * All nodes of the cluster that are known here, this one among them; more when one is heard of.
-     */
+    /** Returns the currently known nodes, including this one. */
     Set<NodeId> nodes();
 
-    /** Where a node is called, {@code host:port}; empty where that is not known. */
+    /** Returns a node's {@code host:port}, or an empty string if it is unknown. */
     default String address(NodeId node) {
         return "";
     }
 
     /**
-     * Opens this node's end of a channel. What comes for a channel that is not open here is
-     * dropped.
+     * Opens this node's end of a channel. Messages for a channel that is not open are dropped.
      *
-     * @param name the same on every node; 1 to 120 characters. One end at a time is open
-     * @throws io.waystation.spi.WaystationException {@code ERROR} when it is open already
+     * @param name the same on every node; 1 to 120 characters
+     * @throws io.waystation.spi.WaystationException {@code ERROR} if it is already open
      */
     NodeChannel open(String name, ChannelListener listener);
 

@@ -80,7 +80,7 @@ public final class OffsetResetProcessor {
                                 + queue.nextOffset()
                                 + ": "
                                 + header.offset()
-                                + " is none of them");
+                                + " is out of range");
             }
             return header.offset();
         }

@@ -211,8 +211,8 @@ public final class RuntimeProcessor {
         channel.respond(
                 request.response(
                         ResponseCode.NO_PERMISSION,
-                        "the broker's settings are in etc/waystation.properties of its node and"
-                                + " hold from its next start: change them there"));
+                        "broker settings cannot be changed by this request: edit"
+                                + " etc/waystation.properties and restart the node"));
     }
 
     public void traffic(RemotingChannel channel, RemotingCommand request) {
@@ -222,7 +222,7 @@ public final class RuntimeProcessor {
         if (series == null) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
-                    "nothing was counted as " + Names.printable(name + " of " + key));
+                    "no statistics for " + Names.printable(name + " of " + key));
         }
         channel.respond(
                 request.response(ResponseCode.SUCCESS)

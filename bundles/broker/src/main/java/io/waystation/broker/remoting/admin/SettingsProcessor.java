@@ -84,10 +84,12 @@ public final class SettingsProcessor {
     private static int checkedPermissions(String topic, int permissions) {
         if (!Names.mayBeSentTo(topic)) {
             throw new WireException(
-                    ResponseCode.NO_PERMISSION, "topic " + topic + " belongs to the server");
+                    ResponseCode.NO_PERMISSION, "topic " + topic + " is a system topic");
         }
         if ((permissions & ~PERMISSIONS) != 0) {
-            throw new WireException(ResponseCode.INVALID_PARAMETER, "perm is a sum of 4, 2 and 1");
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER,
+                    "perm must be a sum of 4 (read), 2 (write) and 1 (inherit)");
         }
         return permissions;
     }
@@ -95,7 +97,8 @@ public final class SettingsProcessor {
     private static Completion answer(int count, RemotingChannel channel, RemotingCommand request) {
         if (count < 1 || count > LIST_MAX) {
             throw new WireException(
-                    ResponseCode.INVALID_PARAMETER, "a list has 1 to " + LIST_MAX + " entries");
+                    ResponseCode.INVALID_PARAMETER,
+                    "a list must have 1 to " + LIST_MAX + " entries");
         }
         return new CompletionBarrier(count, Refusals.answer(channel, request));
     }

@@ -116,7 +116,7 @@ public final class OffsetProcessor {
         if (header.commitOffset() < 0 || !Names.isLegalGroup(header.consumerGroup())) {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
-                    "an offset is not negative, and a consumer group has a legal name");
+                    "the offset must not be negative, and the consumer group name must be valid");
         }
         long queue = topic.queue(header.queueId());
         if (!sessions.mayCommit(

@@ -67,7 +67,8 @@ public final class PopProcessor {
                 || header.invisibleMs() < 1) {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
-                    "a queue of the topic, at least one message and some time are asked for");
+                    "a POP request needs a valid queue id, a positive message count and a positive"
+                            + " invisible time");
         }
         if (request.optionalBytes("attemptId").remaining() > ATTEMPT_ID_BYTES_MAX) {
             throw new WireException(

@@ -149,14 +149,14 @@ public final class PopRedelivery {
         public void committed() {
             queue.finished(receipt);
             resume();
-            LOG.debug("A message that was not acknowledged went to {}", topic());
+            LOG.debug("Moved an unacknowledged message to {}", topic());
         }
 
         @Override
         public void refused(Refusal refusal) {
             queue.finished(receipt);
             resume();
-            LOG.debug("A message did not go to {}: {}", topic(), refusal.text());
+            LOG.debug("Failed to move a message to {}: {}", topic(), refusal.text());
             if (refusal.reason() == Refusal.Reason.NO_PERMISSION
                     || refusal.reason() == Refusal.Reason.INVALID) {
                 report(receipt.group(), refusal.text());
@@ -167,12 +167,12 @@ public final class PopRedelivery {
     private static final class GivenUp implements Reply<Integer> {
         @Override
         public void done(Integer settled) {
-            LOG.warn("A message that was not acknowledged is there no more");
+            LOG.warn("An unacknowledged message no longer exists");
         }
 
         @Override
         public void refused(Refusal refusal) {
-            LOG.debug("A message is not given up: {}", refusal.text());
+            LOG.debug("Failed to discard a delivery: {}", refusal.text());
         }
     }
 }

@@ -194,9 +194,9 @@ public final class PullProcessor {
         if (session == null) {
             throw new WireException(
                     ResponseCode.SUBSCRIPTION_NOT_EXIST,
-                    "nobody of consumer group "
+                    "no member of consumer group "
                             + Names.printable(header.consumerGroup())
-                            + " is known here yet");
+                            + " has sent a heartbeat yet");
         }
         refuseForbiddenBroadcast(header, session);
         ConsumerSession.Subscription subscription = session.subscription(header.topic());
@@ -220,7 +220,9 @@ public final class PullProcessor {
             }
             throw new WireException(
                     ResponseCode.SUBSCRIPTION_NOT_LATEST,
-                    "a newer subscription of " + header.consumerGroup() + " is on its way");
+                    "the broker has not received the latest subscription of "
+                            + header.consumerGroup()
+                            + " yet");
         }
         MessageFilter filter = subscription.filter();
         // Once more for its complaint.
@@ -402,9 +404,7 @@ public final class PullProcessor {
         pull.channel()
                 .respond(
                         pull.request()
-                                .response(
-                                        ResponseCode.SYSTEM_BUSY,
-                                        "too many reads wait for the disk"));
+                                .response(ResponseCode.SYSTEM_BUSY, "too many queued disk reads"));
     }
 
     private record Found(QueueRead read, ByteBuf body) {}

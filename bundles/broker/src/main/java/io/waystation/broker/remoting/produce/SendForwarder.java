@@ -172,7 +172,7 @@ public final class SendForwarder implements AutoCloseable {
                     case null -> Reason.IN_DOUBT;
                 };
         return refused(
-                sending, reason, "the group's master, %s, fails: %s".formatted(master, cause));
+                sending, reason, "forwarding to the master %s failed: %s".formatted(master, cause));
     }
 
     private static RemotingCommand refused(Sending sending, Reason reason, String text) {

@@ -130,7 +130,7 @@ public final class SendProcessor {
         MessageDraft.Half half = isHalf(header, scan) ? half(scan, header) : null;
         long deliverAtMs = scan.isDelayed() ? deliverAtMs(scan) : DeliveryTime.NOW;
         if (half != null && deliverAtMs != DeliveryTime.NOW) {
-            throw illegal("a message of a transaction cannot be delayed");
+            throw illegal("a transactional message cannot be delayed");
         }
         String topic = header.topic();
         if (Names.isRetry(topic)) {
@@ -176,7 +176,7 @@ public final class SendProcessor {
     private List<MessageDraft> batch(
             RemotingCommand request, SendRequestHeader header, ClientSession session) {
         if (Names.isRetry(header.topic())) {
-            throw illegal("a batch may not go to a retry topic");
+            throw illegal("a batch cannot be sent to a retry topic");
         }
         List<MessageDraft> drafts = new ArrayList<>();
         try {
@@ -197,7 +197,7 @@ public final class SendProcessor {
             throw illegal(String.valueOf(e.getMessage()));
         }
         if (drafts.isEmpty()) {
-            throw illegal("a batch without messages");
+            throw illegal("the batch is empty");
         }
         return drafts;
     }
@@ -220,7 +220,7 @@ public final class SendProcessor {
     private void refuseInBatch(SendRequestHeader header, PropertyScan scan) {
         boolean isDelayed = scan.isDelayed() && deliverAtMs(scan) != DeliveryTime.NOW;
         if (isDelayed || isHalf(header, scan)) {
-            throw illegal("messages of a batch can neither be delayed nor wait for a transaction");
+            throw illegal("messages in a batch cannot be delayed or transactional");
         }
     }
 
@@ -266,7 +266,7 @@ public final class SendProcessor {
         }
         if (!Names.mayBeSentTo(topic)) {
             throw new WireException(
-                    ResponseCode.NO_PERMISSION, "topic " + topic + " belongs to the server");
+                    ResponseCode.NO_PERMISSION, "topic " + topic + " is a system topic");
         }
     }
 

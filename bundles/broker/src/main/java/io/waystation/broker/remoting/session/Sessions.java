@@ -453,12 +453,12 @@ public final class Sessions {
     private record GroupMade(String group) implements Completion {
         @Override
         public void committed() {
-            LOG.info("Consumer group {} was made for its first member", group);
+            LOG.info("Created consumer group {} for its first member", group);
         }
 
         @Override
         public void refused(Refusal refusal) {
-            LOG.debug("Consumer group {} was not made: {}", group, refusal.text());
+            LOG.debug("Failed to create consumer group {}: {}", group, refusal.text());
         }
     }
 }
