@@ -65,4 +65,12 @@ final class Limits {
         System.out.println(new WaitingRun(timers, halves, Duration.ofSeconds(idle)).run());
         return 0;
     }
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = "The cost of TLS, metrics scrapes and 10,000 idle connections.")
+    int overhead(@Option(names = "--seconds", defaultValue = "8") int seconds) throws Exception {
+        new OverheadRun(Duration.ofSeconds(seconds)).run();
+        return 0;
+    }
 }

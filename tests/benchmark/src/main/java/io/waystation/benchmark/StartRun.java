@@ -38,6 +38,7 @@ final class StartRun {
             double restartSeconds,
             double idleCorePercent,
             double idleMiB,
+            double idleResidentMiB,
             double fifthMiB,
             double fullMiB,
             double restartedMiB) {}
@@ -51,6 +52,7 @@ final class StartRun {
             LockSupport.parkNanos(idle.dividedBy(3).toNanos());
             double idleCorePercent = cost.corePercent(idle);
             double idleMiB = cost.rssAnonMiB();
+            double idleResidentMiB = cost.rssMiB();
             Clients.makeTopic(producer, TOPIC);
             fill(producer, backlog / 5);
             double fifthMiB = cost.rssAnonMiB();
@@ -63,6 +65,7 @@ final class StartRun {
                     restartSeconds,
                     idleCorePercent,
                     idleMiB,
+                    idleResidentMiB,
                     fifthMiB,
                     fullMiB,
                     cost.rssAnonMiB());
@@ -86,6 +89,7 @@ final class StartRun {
                 + row("start after kill -9 with the backlog, s", found, Found::restartSeconds)
                 + row("idle, % of a core", found, Found::idleCorePercent)
                 + row("RssAnon idle, MiB", found, Found::idleMiB)
+                + row("VmRSS idle, MiB", found, Found::idleResidentMiB)
                 + row("RssAnon with a fifth of the backlog, MiB", found, Found::fifthMiB)
                 + row("RssAnon with the backlog, MiB", found, Found::fullMiB)
                 + row("RssAnon after the restart, MiB", found, Found::restartedMiB);
