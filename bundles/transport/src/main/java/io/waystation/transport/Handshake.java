@@ -139,7 +139,7 @@ final class Handshake extends ByteToMessageDecoder {
         if (in.readableBytes() >= Integer.BYTES
                 && in.getInt(start) != Credentials.MAGIC
                 && in.getInt(start) != Credentials.MAGIC_TLS) {
-            refuse(context, "speaks something else");
+            refuse(context, "uses an unknown protocol");
             return;
         }
         if (in.readableBytes() <= HELLO_BYTES) {

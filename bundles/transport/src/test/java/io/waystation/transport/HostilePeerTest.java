@@ -75,7 +75,7 @@ class HostilePeerTest {
         // Told again after a minute.
         long linesMax = 1 + TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - startNs);
         assertTrue(!lines.isEmpty() && lines.size() <= linesMax, lines::toString);
-        assertTrue(lines.getFirst().contains("speaks something else"), lines::toString);
+        assertTrue(lines.getFirst().contains("uses an unknown protocol"), lines::toString);
     }
 
     @Test
@@ -137,7 +137,7 @@ class HostilePeerTest {
             peer.send(hello);
             assertTrue(peer.isClosed());
         }
-        assertEquals(1, log.with("speaks version 0").size());
+        assertEquals(1, log.with("uses version 0").size());
     }
 
     /** A node of its own for those who say nothing: the others wait longer for each other. */
