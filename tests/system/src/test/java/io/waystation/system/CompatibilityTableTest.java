@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.system.server.Locations;
 
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** {@code docs/compatibility.md} promises nothing that no test shows. */
+/** Every supported operation in the compatibility and feature tables names an existing test. */
 final class CompatibilityTableTest {
     private static final Set<String> STATES = Set.of("works", "partly", "not");
     private static final Pattern TEST = Pattern.compile("`(\\w+)\\.(\\w+)`");
@@ -28,11 +29,12 @@ final class CompatibilityTableTest {
     private static final int STATE = 3;
     private static final int SHOWN_BY = 4;
 
-    @Test
-    void everyRowHasItsTest() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/compatibility.md", "tests/features.md"})
+    void everyRowHasItsTest(String page) throws IOException {
         Map<String, String> tests = tests();
         List<String> wrong = new ArrayList<>();
-        for (String row : Files.readAllLines(Locations.root().resolve("docs/compatibility.md"))) {
+        for (String row : Files.readAllLines(Locations.root().resolve(page))) {
             if (row.startsWith("| ") && !row.startsWith("| operation")) {
                 check(row, tests, wrong);
             }
