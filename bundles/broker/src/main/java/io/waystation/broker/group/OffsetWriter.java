@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 
 /**
  * Takes consumer offsets: what changed goes into the open batch. For the executor, but for {@link
@@ -107,17 +108,31 @@ final class OffsetWriter {
      * Without an offset they would start at the end, and skip what arrives before they notice.
      */
     void startInAddedQueues(TopicSettings topic, int readQueues) {
-        for (String group : overlay.consumerGroups(topic)) {
+        takeNoted();
+        Set<String> groups = overlay.consumerGroups(topic);
+        groups.addAll(open.groups());
+        groups.removeIf(
+                group ->
+                        IntStream.range(0, readQueues)
+                                .noneMatch(id -> hasOffset(group, topic.queue(id))));
+        for (String group : groups) {
             for (int id = topic.readQueues(); id < readQueues; id++) {
                 long queue = topic.queue(id);
-                QueueKey key = new QueueKey(group, queue);
-                if (open.get(group, queue) == null
-                        && overlay.offset(key) == null
-                        && overlay.popNext(key) == null) {
+                if (!hasOffset(group, queue)) {
                     take(group, queue, overlay.minOffset(queue));
                 }
             }
         }
+    }
+
+    /** Includes changes that are not committed yet. */
+    private boolean hasOffset(String group, long queue) {
+        Long changed = open.get(group, queue);
+        if (changed != null) {
+            return changed != NONE;
+        }
+        QueueKey key = new QueueKey(group, queue);
+        return overlay.offset(key) != null || overlay.popNext(key) != null;
     }
 
     /** Forgets where a consumer group is, everywhere. */

@@ -40,6 +40,10 @@ final class OpenOffsets {
         return ofGroup == null ? null : ofGroup.get(queue);
     }
 
+    Set<String> groups() {
+        return changed.keySet();
+    }
+
     Set<Long> queues(String group) {
         return changed.getOrDefault(group, Map.of()).keySet();
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -59,9 +60,13 @@ final class Overlay {
         return offsets.contains(key) ? offsets.get(key) : state.offset(key.group(), key.queue());
     }
 
-    /** Returns the consumer groups that have an applied offset in a queue of the topic. */
+    /** Returns the consumer groups that may have an offset in a queue of the topic. */
     Set<String> consumerGroups(TopicSettings topic) {
-        return state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of());
+        Set<String> found =
+                new TreeSet<>(state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of()));
+        offsets.keys().forEach(key -> found.add(key.group()));
+        popNext.keys().forEach(key -> found.add(key.group()));
+        return found;
     }
 
     /** Returns the POP retry topics that belong to a topic alone. */

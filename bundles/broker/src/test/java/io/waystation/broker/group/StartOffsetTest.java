@@ -64,6 +64,24 @@ final class StartOffsetTest extends PopFixture {
         assertEquals(1, group.engine.view().offset("g", queue() + 1), "an existing offset stays");
     }
 
+    @Test
+    void addedQueuesFollowOffsetChangesThatAreNotCommittedYet() {
+        sendToOneQueue("a");
+        long[] queues = {queue()};
+        group.engine.updateOffsets("deleted", queues, new long[] {1}, group.completion(""));
+        group.executor.run();
+
+        group.engine.deleteGroup("deleted", true, group.completion(""));
+        group.engine.updateOffsets("new", queues, new long[] {1}, group.completion(""));
+        group.engine.noteOffset("noted", queue(), 1);
+        group.engine.putTopic(new TopicSettings("T", 0, 2, 2, 6, 0, false), group.topicReply());
+        group.executor.run();
+
+        assertEquals(Map.of(), group.engine.view().offsets("deleted"));
+        assertEquals(0, group.engine.view().offset("new", queue() + 1));
+        assertEquals(0, group.engine.view().offset("noted", queue() + 1));
+    }
+
     private void writeToOtherTopics() {
         group.executor.run();
         group.store.skip(4_200L << 20);
