@@ -46,6 +46,7 @@ public final class ApiComponent {
         try {
             Files.deleteIfExists(urlFile);
             if (settings.api_enabled() && !List.of(settings.node_roles()).contains("console")) {
+                checkPeersAreAuthenticated(settings);
                 listener = new HttpListener(settings, false, transport.tls());
                 listener.start(context, api);
                 Files.writeString(urlFile, listener.url());
@@ -55,6 +56,13 @@ public final class ApiComponent {
             LOG.warn(
                     "The HTTP API, metrics and health checks are unavailable on this node: {}",
                     e.getMessage());
+        }
+    }
+
+    /** Accounts come from the controller, where an unauthenticated peer could create one. */
+    private static void checkPeersAreAuthenticated(ConsoleComponent.Settings settings) {
+        if (settings.cluster_nodes().length > 0 && settings.cluster_secret().isEmpty()) {
+            throw new IllegalStateException("api.port requires cluster.secret in a cluster");
         }
     }
 

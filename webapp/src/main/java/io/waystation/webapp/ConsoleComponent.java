@@ -56,6 +56,10 @@ public final class ConsoleComponent {
         String console_tls_passwordFile();
 
         String[] node_roles();
+
+        String[] cluster_nodes();
+
+        String cluster_secret();
     }
 
     private final HttpListener listener;

@@ -41,7 +41,8 @@ public final class PluginExtensions {
     private static final long ACTION_TIMEOUT_MS = 30_000;
     private static final int RUNNING_ACTIONS_MAX = 8;
     private static final NodeCall<String, Alarms> ALARMS =
-            new NodeCall<>("plugin.alarms", String.class, Alarms.class, Duration.ofSeconds(5));
+            new NodeCall<>("plugin.alarms", String.class, Alarms.class, Duration.ofSeconds(5))
+                    .readOnly();
 
     /** What one monitor of a plugin has returned. */
     public record Report(String plugin, List<PluginAlarm> alarms, List<PluginMetric> metrics) {}

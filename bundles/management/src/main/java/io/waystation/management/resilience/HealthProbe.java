@@ -19,7 +19,8 @@ import java.util.List;
         immediate = true)
 public final class HealthProbe {
     static final NodeCall<Request, Response> CALL =
-            new NodeCall<>("node.health", Request.class, Response.class, Duration.ofSeconds(5));
+            new NodeCall<>("node.health", Request.class, Response.class, Duration.ofSeconds(5))
+                    .readOnly();
 
     /** Requests the health of a node. */
     public record Request(String sender) {}

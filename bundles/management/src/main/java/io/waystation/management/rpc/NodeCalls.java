@@ -13,6 +13,7 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
@@ -38,10 +39,15 @@ import java.util.stream.Stream;
  * Sends and serves {@link NodeCall}s. Runs on every node. Thread-safe.
  *
  * <p>A request is delivered at most once. The transport authenticates nodes by the cluster secret;
- * the calling node authorizes its user. A node of an earlier release does not open the channel, so
- * nothing is sent to it.
+ * the calling node authorizes its user. Without a secret any local process could pose as a node, so
+ * only {@linkplain NodeCall#readOnly read-only} calls are served. A node of an earlier release does
+ * not open the channel, so nothing is sent to it.
  */
-@Component(service = NodeCalls.class, immediate = true)
+@Component(
+        service = NodeCalls.class,
+        immediate = true,
+        configurationPid = "io.waystation.node",
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class NodeCalls implements ChannelListener, AutoCloseable {
     /** The property of a service that registers handlers. A request without one activates it. */
     public static final String HANDLER_PROPERTY = "waystation.nodeCalls=true";
@@ -52,9 +58,17 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
 
     private record Pending(NodeId node, CompletableFuture<CallMessage> response) {}
 
+    private record Handler(boolean requiresSecret, Function<CallMessage, Object> function) {}
+
+    /** The node's settings; DS turns {@code _} into {@code .}. */
+    public @interface Settings {
+        String cluster_secret();
+    }
+
     private final NodeTransport transport;
+    private final boolean hasSecret;
     private final Runnable activateHandlers;
-    private final Map<String, Function<CallMessage, Object>> handlers = new ConcurrentHashMap<>();
+    private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
     private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
     private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
 
@@ -65,11 +79,14 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
     private final CompletableFuture<NodeChannel> channel = new CompletableFuture<>();
 
     @Activate
-    public NodeCalls(BundleContext container, @Reference NodeTransport transport) {
-        this(transport, () -> activateHandlers(container));
+    public NodeCalls(
+            Settings settings, BundleContext container, @Reference NodeTransport transport) {
+        this(transport, !settings.cluster_secret().isEmpty(), () -> activateHandlers(container));
     }
 
-    NodeCalls(NodeTransport transport, Runnable activateHandlers) {
+    /** Creates an instance outside the container. */
+    public NodeCalls(NodeTransport transport, boolean hasSecret, Runnable activateHandlers) {
+        this.hasSecret = hasSecret;
         this.transport = transport;
         this.activateHandlers = activateHandlers;
         channel.complete(transport.open("management-calls", this));
@@ -90,7 +107,11 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
 
     /** Sets the handler of a call. Each request has its own thread, so the handler may block. */
     public <Q, R> void serve(NodeCall<Q, R> call, Function<Q, R> handler) {
-        handlers.put(call.name(), message -> handler.apply(message.read(call.request())));
+        handlers.put(
+                call.name(),
+                new Handler(
+                        call.requiresSecret(),
+                        message -> handler.apply(message.read(call.request()))));
     }
 
     /** Returns whether a node is this one, or is connected and runs a release that serves calls. */
@@ -118,7 +139,7 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
                 CallMessage.of(Kind.REQUEST, nextId.getAndIncrement(), call.name(), request);
         CallMessage response =
                 target.equals(transport.self())
-                        ? handle(message)
+                        ? handle(message, true)
                         : exchange(target, message, call.timeout());
         return response.read(call.response());
     }
@@ -182,24 +203,33 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
             return;
         }
         try {
-            respond(from, handle(request));
+            respond(from, handle(request, hasSecret));
         } finally {
             permits.release();
         }
     }
 
-    private CallMessage handle(CallMessage request) {
+    private CallMessage handle(CallMessage request, boolean isAuthenticated) {
         try {
             if (!handlers.containsKey(request.name())) {
                 activateHandlers.run();
             }
-            Function<CallMessage, Object> handler = handlers.get(request.name());
+            Handler handler = handlers.get(request.name());
+            if (handler != null && handler.requiresSecret() && !isAuthenticated) {
+                return request.error(
+                        Reason.INVALID,
+                        "Node "
+                                + transport.self()
+                                + " cannot authenticate other nodes. Set cluster.secret to the same"
+                                + " value on every node");
+            }
             return handler == null
                     ? request.error(
                             Reason.FAILED,
                             "Node %s is starting or does not support %s"
                                     .formatted(transport.self(), request.name()))
-                    : CallMessage.of(Kind.RESPONSE, request.id(), "", handler.apply(request));
+                    : CallMessage.of(
+                            Kind.RESPONSE, request.id(), "", handler.function().apply(request));
         } catch (ManagementException e) {
             return request.error(e.reason(), e.getMessage());
         } catch (RuntimeException | LinkageError e) {

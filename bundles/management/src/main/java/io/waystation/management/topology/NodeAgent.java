@@ -21,7 +21,7 @@ import java.util.TreeSet;
 /** The calls that topology actions make on a particular node. Thread-safe. */
 public final class NodeAgent {
     static final NodeCall<Probe, Findings> PROBE =
-            new NodeCall<>("topology.probe", Probe.class, Findings.class);
+            new NodeCall<>("topology.probe", Probe.class, Findings.class).readOnly();
     static final NodeCall<Profile, Profile> CONFIGURE =
             new NodeCall<>("topology.configure", Profile.class, Profile.class);
 

@@ -42,7 +42,8 @@ import java.util.stream.Collectors;
 public final class UpgradeCoordinator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeCoordinator.class);
     private static final NodeCall<Query, NodeRelease> RELEASE =
-            new NodeCall<>("node.release", Query.class, NodeRelease.class, Duration.ofSeconds(5));
+            new NodeCall<>("node.release", Query.class, NodeRelease.class, Duration.ofSeconds(5))
+                    .readOnly();
 
     /** Set by {@code bin/waystation}: the tree from which the node restarts. */
     private static final String CURRENT_TREE = "waystation.current";

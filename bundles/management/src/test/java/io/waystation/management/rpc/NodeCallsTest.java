@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -36,8 +37,8 @@ final class NodeCallsTest {
 
     private final TcpTransport second = transport("n2", 1);
     private final TcpTransport first = transport("n1", second.port());
-    private final NodeCalls server = new NodeCalls(second, () -> {});
-    private final NodeCalls client = new NodeCalls(first, () -> {});
+    private final NodeCalls server = new NodeCalls(second, true, () -> {});
+    private final NodeCalls client = new NodeCalls(first, false, () -> {});
     private final CompletableFuture<Text> release = new CompletableFuture<>();
 
     private static TcpTransport transport(String name, int secondPort) {
@@ -68,6 +69,28 @@ final class NodeCallsTest {
         server.serve(CALL, text -> new Text(text.value() + "界"));
         assertEquals(new Text("世界"), client.call("n2", CALL, new Text("世")));
         assertEquals(new Text("界"), server.call("n2", CALL, new Text("")));
+    }
+
+    @Test
+    void withoutASecretServesOnlyReadOnlyCallsToOtherNodes() {
+        List<Text> served = new CopyOnWriteArrayList<>();
+        Text text = new Text("x");
+        client.serve(
+                CALL,
+                request -> {
+                    served.add(request);
+                    return request;
+                });
+        // The serving node's declaration decides, not the caller's.
+        ManagementException e =
+                assertThrows(
+                        ManagementException.class, () -> server.call("n1", CALL.readOnly(), text));
+        assertTrue(e.getMessage().contains("Set cluster.secret"), e.getMessage());
+        assertEquals(List.of(), served);
+        assertEquals(text, client.call("n1", CALL, text));
+
+        client.serve(CALL.readOnly(), request -> request);
+        assertEquals(text, server.call("n1", CALL, text));
     }
 
     @Test

@@ -22,8 +22,8 @@ final class DutyElectionTest {
             boolean firstHasConsole, boolean secondHasConsole, boolean firstWins) {
         try (TcpTransport second = transport("n2", 1);
                 TcpTransport first = transport("n1", second.port());
-                NodeCalls firstCalls = new NodeCalls(null, first);
-                NodeCalls secondCalls = new NodeCalls(null, second);
+                NodeCalls firstCalls = new NodeCalls(first, true, () -> {});
+                NodeCalls secondCalls = new NodeCalls(second, true, () -> {});
                 DutyElection n1 = new DutyElection(first, firstCalls, firstHasConsole);
                 DutyElection n2 = new DutyElection(second, secondCalls, secondHasConsole)) {
             while (!firstCalls.isReachable("n2")
