@@ -221,7 +221,7 @@ public final class Nodes {
      */
     public List<RestartEffect> previewRestart(String node) {
         check(node);
-        return context.preview(RESTART_NODE, () -> RestartEffect.of(reader.read().groups(), node));
+        return context.preview(RESTART_NODE, () -> RestartEffect.of(reader.read(), node));
     }
 
     /**

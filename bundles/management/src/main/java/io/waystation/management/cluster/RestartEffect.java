@@ -1,10 +1,17 @@
 package io.waystation.management.cluster;
 
+import io.waystation.controller.ControllerView;
+import io.waystation.controller.GroupRecord;
 import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Replica;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.replication.ZonePolicy;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What the restart of a node means for a broker group of which it has a replica.
@@ -19,25 +26,25 @@ public record RestartEffect(String group, Outcome outcome, String next) {
         HANDS_OVER,
         /** Its master is another, and has enough replicas. */
         GOES_ON,
-        /** It can be read, and takes no messages: too few other replicas are in sync. */
+        /** It can be read, but rejects sends: too few other replicas or zones are in sync. */
         TAKES_NOTHING,
         /** Nothing: no other node that answers has all of it. */
         IS_AWAY
     }
 
     private static final String SYNC = "sync";
+    private static final String RAFT = "raft";
 
-    /**
-     * @param groups all of the cluster
-     */
-    public static List<RestartEffect> of(List<BrokerGroup> groups, String node) {
-        return groups.stream()
+    /** Returns the effect on each group that has a replica on the node. */
+    public static List<RestartEffect> of(GroupReader.Reading reading, String node) {
+        return reading.groups().stream()
                 .filter(group -> group.members().contains(node))
-                .map(group -> of(group, node))
+                .map(group -> of(group, zonePolicy(reading, group), node))
                 .toList();
     }
 
-    private static RestartEffect of(BrokerGroup group, String node) {
+    /** Returns the effect on a group that enforces a zone policy. */
+    public static RestartEffect of(BrokerGroup group, ZonePolicy zones, String node) {
         List<Replica> others =
                 group.replicas().stream()
                         .filter(replica -> !replica.node().equals(node))
@@ -50,11 +57,20 @@ public record RestartEffect(String group, Outcome outcome, String next) {
         }
         boolean isMaster = group.master().equals(node);
         String next = isMaster ? others.getFirst().node() : "";
-        if (others.size() < needed(group)) {
+        if (others.size() < needed(group)
+                || zones.refuses(others.stream().map(Replica::node).map(NodeId::new).toList())) {
             return new RestartEffect(group.name(), Outcome.TAKES_NOTHING, next);
         }
         return new RestartEffect(
                 group.name(), isMaster ? Outcome.HANDS_OVER : Outcome.GOES_ON, next);
+    }
+
+    private static ZonePolicy zonePolicy(GroupReader.Reading reading, BrokerGroup group) {
+        ControllerView view = reading.view();
+        GroupRecord record =
+                view == null ? null : view.state().groups().get(new GroupName(group.name()));
+        boolean countsZones = group.strategy().equals(SYNC) || group.strategy().equals(RAFT);
+        return ZonePolicy.of(record != null && countsZones ? record.options() : Map.of());
     }
 
     /** Replicas in sync with which the group takes messages. */

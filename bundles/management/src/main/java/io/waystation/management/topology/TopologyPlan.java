@@ -26,7 +26,9 @@ public record TopologyPlan(List<Step> steps, List<String> obstacles) {
         AWAIT_CONSUMERS("Topic %s must be consumed first: %s."),
         DISCARD("Topic %s loses %s."),
         DELETE_TOPIC("Topic %s exists in no other group and is deleted."),
-        UNCHECKED("The messages of %s cannot be counted and are discarded: %s."),
+        UNCHECKED(
+                "The messages of %s cannot be counted and are discarded, with any JMS destinations"
+                        + " and XA transactions that it stores: %s."),
         DELETE_GROUP("Delete broker group %s. Its nodes keep the data in a renamed directory."),
         MOVE_REPLICA("Copy %s to node %s, then remove it from node %s."),
         DROP_REPLICA("Remove %s from node %s without a replacement; replicas left: %s."),

@@ -22,6 +22,8 @@ import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Reach;
 import io.waystation.spi.mastership.ReplicaIdentity;
 import io.waystation.spi.mastership.ReplicaReport;
+import io.waystation.spi.replication.GroupOptions.BelowMinimum;
+import io.waystation.spi.replication.ZonePolicy;
 
 import org.junit.jupiter.api.Test;
 
@@ -261,17 +263,38 @@ final class BrokerGroupTest {
     @Test
     void aRestartIsNoticedByGroupsThatHaveTooFewOthers() {
         BrokerGroup group = group();
-        assertEquals(effect(Outcome.TAKES_NOTHING, "n2"), RestartEffect.of(List.of(group), "n1"));
-        assertEquals(effect(Outcome.TAKES_NOTHING, ""), RestartEffect.of(List.of(group), "n2"));
-        assertEquals(effect(Outcome.GOES_ON, ""), RestartEffect.of(List.of(group), "n3"));
-        assertEquals(List.of(), RestartEffect.of(List.of(group), "n4"));
+        assertEquals(effect(Outcome.TAKES_NOTHING, "n2"), restart(group, "n1"));
+        assertEquals(effect(Outcome.TAKES_NOTHING, ""), restart(group, "n2"));
+        assertEquals(effect(Outcome.GOES_ON, ""), restart(group, "n3"));
+        assertEquals(List.of(), restart(group, "n4"));
         BrokerGroup enough =
                 GroupReader.decided(
                         record(Set.of(N1, N2), Map.of("minInSync", "1")),
                         List.of(said("n1", "master", 900), said("n2", "slave", 700)));
-        assertEquals(effect(Outcome.HANDS_OVER, "n2"), RestartEffect.of(List.of(enough), "n1"));
+        assertEquals(effect(Outcome.HANDS_OVER, "n2"), restart(enough, "n1"));
         BrokerGroup alone = GroupReader.alone("g1", List.of(said("n1", "master", 900)));
-        assertEquals(effect(Outcome.IS_AWAY, ""), RestartEffect.of(List.of(alone), "n1"));
+        assertEquals(effect(Outcome.IS_AWAY, ""), restart(alone, "n1"));
+    }
+
+    @Test
+    void restartingTheOnlyReplicaOfAZoneStopsWritesUnlessTheGroupDegrades() {
+        BrokerGroup group =
+                GroupReader.decided(
+                        record(Set.of(N1, N2, N3)),
+                        List.of(
+                                said("n1", "master", 900),
+                                said("n2", "slave", 900),
+                                said("n3", "slave", 900)));
+        Map<NodeId, String> zones = Map.of(N1, "a", N2, "a", N3, "b");
+        ZonePolicy refuse = new ZonePolicy(2, BelowMinimum.REFUSE, zones);
+        ZonePolicy degrade = new ZonePolicy(2, BelowMinimum.DEGRADE, zones);
+        assertEquals(Outcome.TAKES_NOTHING, RestartEffect.of(group, refuse, "n3").outcome());
+        assertEquals(Outcome.GOES_ON, RestartEffect.of(group, refuse, "n2").outcome());
+        assertEquals(Outcome.GOES_ON, RestartEffect.of(group, degrade, "n3").outcome());
+    }
+
+    private static List<RestartEffect> restart(BrokerGroup group, String node) {
+        return RestartEffect.of(new GroupReader.Reading(null, List.of(group)), node);
     }
 
     private static List<RestartEffect> effect(Outcome outcome, String next) {
