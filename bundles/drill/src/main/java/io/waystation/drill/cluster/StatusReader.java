@@ -4,6 +4,7 @@ import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.spi.status.BrokerStatus;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.net.TlsOptions;
 
@@ -19,15 +20,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.Stream;
 
 /** Asks all replicas at once how they are. Any thread. */
 final class StatusReader implements AutoCloseable {
 
     /** A paused node does not answer: nobody should wait long for it. */
     private static final int ANSWER_MS_MAX = 1_000;
-
-    private static final String PREFIX = "waystation.";
 
     private final Waystation client;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -107,33 +105,20 @@ final class StatusReader implements AutoCloseable {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return read(group, node.name(), broker, admin.brokerRuntime(broker));
+                        BrokerStatus status = BrokerStatus.decode(admin.brokerRuntime(broker));
+                        return new ReplicaStatus(
+                                group,
+                                node.name(),
+                                broker,
+                                status.role(),
+                                status.term().value(),
+                                status.inSync(),
+                                status.committed());
                     } catch (WaystationException e) {
                         return ReplicaStatus.down(group, node.name(), broker);
                     }
                 },
                 threads);
-    }
-
-    /** A broker whose group has one replica is its master, and does not speak of roles. */
-    private static ReplicaStatus read(
-            String group, String node, String broker, Map<String, String> facts) {
-        boolean active = Boolean.parseBoolean(facts.get("brokerActive"));
-        String role = facts.getOrDefault(PREFIX + "role", active ? ReplicaStatus.MASTER : "slave");
-        String inSync = facts.getOrDefault(PREFIX + "inSync", active ? node : "");
-        return new ReplicaStatus(
-                group,
-                node,
-                broker,
-                role.toLowerCase(Locale.ROOT),
-                number(facts, PREFIX + "term", active ? 1 : 0),
-                Stream.of(inSync.split("[,;+ ]+", -1)).filter(name -> !name.isEmpty()).toList(),
-                number(facts, PREFIX + "committed", number(facts, "commitLogMaxOffset", 0)));
-    }
-
-    private static long number(Map<String, String> facts, String name, long ifAbsent) {
-        String text = facts.get(name);
-        return text == null ? ifAbsent : Long.parseLong(text);
     }
 
     @Override

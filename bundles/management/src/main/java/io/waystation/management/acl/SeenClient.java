@@ -1,6 +1,7 @@
 package io.waystation.management.acl;
 
 import io.waystation.management.connect.ReplicaFacts;
+import io.waystation.spi.status.BrokerStatus;
 
 import java.util.Collection;
 import java.util.List;
@@ -15,28 +16,21 @@ import java.util.TreeMap;
  */
 public record SeenClient(String id, String address, String accessKey, String refusal) {
 
-    private static final String CLIENT = "client ";
-
     /** Of what brokers say; one of them is enough to refuse it. */
     static List<SeenClient> of(Collection<ReplicaFacts> brokers) {
         Map<String, SeenClient> all = new TreeMap<>();
         for (ReplicaFacts broker : brokers) {
-            broker.facts()
-                    .forEach(
-                            (name, facts) -> {
-                                if (name.startsWith(CLIENT)) {
-                                    all.merge(
-                                            name,
-                                            of(name.substring(CLIENT.length()), facts),
-                                            (one, other) -> one.refusal.isEmpty() ? other : one);
-                                }
-                            });
+            for (BrokerStatus.Client client : broker.status().clients()) {
+                all.merge(
+                        client.id(),
+                        new SeenClient(
+                                client.id(),
+                                client.address(),
+                                client.accessKey(),
+                                client.refusal()),
+                        (one, other) -> one.refusal.isEmpty() ? other : one);
+            }
         }
         return List.copyOf(all.values());
-    }
-
-    private static SeenClient of(String id, String facts) {
-        String[] parts = facts.split("\t", 3);
-        return new SeenClient(id, parts[0], parts[1], parts[2]);
     }
 }

@@ -3,47 +3,47 @@ package io.waystation.management.connect;
 import io.waystation.management.connect.Replica.State;
 import io.waystation.spi.Term;
 import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.status.BrokerStatus;
+import io.waystation.spi.status.ReplicaStatistics;
 
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * What a replica says of itself.
- *
- * @param address at which it was asked
- * @param facts of its broker's runtime
- */
-public record ReplicaFacts(String address, Map<String, String> facts) {
+/** The status of the replica at an address. Immutable. */
+public record ReplicaFacts(String address, BrokerStatus status) {
 
-    /** Of a replica that does not answer. */
-    public static final ReplicaFacts NONE = new ReplicaFacts("", Map.of());
+    /** A replica that does not respond. */
+    public static final ReplicaFacts NONE = new ReplicaFacts("", BrokerStatus.NONE);
 
-    private static final String PREFIX = "waystation.";
+    /** Decodes a broker's runtime table. */
+    public ReplicaFacts(String address, Map<String, String> table) {
+        this(address, BrokerStatus.decode(table));
+    }
 
     public String node() {
-        return text("node");
+        return status.node();
     }
 
     public String zone() {
-        return text("zone");
+        return status.zone();
     }
 
     String strategy() {
-        return text("strategy");
+        return status.strategy();
     }
 
     int minInSync() {
-        return (int) Math.max(0, number("minInSync"));
+        return status.minInSync();
     }
 
     String master() {
-        return text("master");
+        return status.master();
     }
 
     public State state() {
-        String role = text("role").toUpperCase(Locale.ROOT);
+        String role = status.role().toUpperCase(Locale.ROOT);
         return Stream.of(State.values())
                 .filter(state -> state.name().equals(role))
                 .findFirst()
@@ -51,11 +51,11 @@ public record ReplicaFacts(String address, Map<String, String> facts) {
     }
 
     public Term term() {
-        return new Term(Math.max(0, number("term")));
+        return status.term();
     }
 
     List<String> inSync() {
-        return Stream.of(text("inSync").split(",", -1)).filter(name -> !name.isEmpty()).toList();
+        return status.inSync();
     }
 
     /** Whether the replica has found that its own log differs from the group's. */
@@ -68,33 +68,23 @@ public record ReplicaFacts(String address, Map<String, String> facts) {
     }
 
     long committed() {
-        return number("committed");
+        return status.committed();
     }
 
     public long appended() {
-        return number("appended");
+        return status.appended();
     }
 
     /** How much log there is before its end, holes left out. */
     long logged() {
-        return appended() - Math.max(0, number("holes"));
+        return appended() - status.gapBytes();
     }
 
     public ReplicaStatistics statistics() {
-        return ReplicaStatistics.of(facts);
+        return status.statistics();
     }
 
     public List<ReplicaAlarm> alarms() {
-        return ReplicaAlarm.listIn(facts);
-    }
-
-    private String text(String name) {
-        return facts.getOrDefault(PREFIX + name, "");
-    }
-
-    /** -1: it does not say. */
-    private long number(String name) {
-        String value = text(name);
-        return value.isEmpty() ? -1 : Long.parseLong(value);
+        return status.alarms();
     }
 }

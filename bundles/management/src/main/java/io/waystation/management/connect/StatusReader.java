@@ -3,6 +3,8 @@ package io.waystation.management.connect;
 import io.waystation.client.Admin;
 import io.waystation.client.WaystationException;
 import io.waystation.management.connect.ClusterStatus.Group;
+import io.waystation.spi.status.BrokerStatus;
+import io.waystation.spi.status.ReplicaStatistics;
 import io.waystation.wire.body.BrokerData;
 
 import org.slf4j.Logger;
@@ -22,35 +24,35 @@ public final class StatusReader {
         Admin admin = cluster.admin();
         List<Group> groups =
                 admin.cluster().brokers().values().stream()
-                        .map(broker -> group(broker, runtime(admin, broker)))
+                        .map(broker -> group(broker, status(admin, broker)))
                         .sorted((a, b) -> a.name().compareTo(b.name()))
                         .toList();
         return new ClusterStatus(cluster.nameServers(), groups);
     }
 
-    /** Empty when the master does not answer, or there is none. */
-    private static Map<String, String> runtime(Admin admin, BrokerData broker) {
+    /** Returns NONE if there is no master or it does not respond. */
+    private static BrokerStatus status(Admin admin, BrokerData broker) {
         String master = broker.addresses().get(0L);
         if (master == null) {
-            return Map.of();
+            return BrokerStatus.NONE;
         }
         try {
-            return admin.brokerRuntime(master);
+            return BrokerStatus.decode(admin.brokerRuntime(master));
         } catch (WaystationException e) {
             LOG.debug("{} does not respond: {}", broker.brokerName(), e.toString());
-            return Map.of();
+            return BrokerStatus.NONE;
         }
     }
 
-    private static Group group(BrokerData broker, Map<String, String> runtime) {
-        ReplicaStatistics statistics = ReplicaStatistics.of(runtime);
+    private static Group group(BrokerData broker, BrokerStatus status) {
+        ReplicaStatistics statistics = status.statistics();
         String zone = broker.zoneName();
         return new Group(
                 broker.brokerName(),
                 broker.cluster(),
                 zone == null ? "" : zone,
                 Map.copyOf(broker.addresses()),
-                !runtime.isEmpty(),
+                !status.equals(BrokerStatus.NONE),
                 statistics.inPerSecond(),
                 statistics.outPerSecond(),
                 (long) statistics.storedTotal(),

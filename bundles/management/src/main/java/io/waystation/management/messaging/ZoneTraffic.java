@@ -2,6 +2,7 @@ package io.waystation.management.messaging;
 
 import io.waystation.management.connect.ReplicaFacts;
 import io.waystation.spi.route.ClientZones;
+import io.waystation.spi.status.BrokerStatus;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,31 +43,22 @@ public record ZoneTraffic(String topic, String zone, Share written, Share read) 
         Map<String, ZoneTraffic> all = new TreeMap<>();
         for (ReplicaFacts broker : brokers) {
             String zone = ClientZones.canonical(broker.zone());
-            broker.facts()
-                    .forEach(
-                            (name, counts) -> {
-                                int at = name.indexOf('@');
-                                if (at > 0) {
-                                    ZoneTraffic counted =
-                                            counted(
-                                                    name.substring(0, at),
-                                                    name.substring(at + 1),
-                                                    counts.split(" ", -1),
-                                                    zone);
-                                    all.merge(name, counted, ZoneTraffic::and);
-                                }
-                            });
+            for (BrokerStatus.ZoneCount count : broker.status().zoneCounts()) {
+                boolean isLocal = count.zone().equals(zone);
+                all.merge(
+                        count.topic() + "@" + count.zone(),
+                        new ZoneTraffic(
+                                count.topic(),
+                                count.zone(),
+                                share(count.written(), isLocal),
+                                share(count.read(), isLocal)),
+                        ZoneTraffic::and);
+            }
         }
         return new ArrayList<>(all.values());
     }
 
-    private static ZoneTraffic counted(String topic, String zone, String[] counts, String there) {
-        boolean isLocal = zone.equals(there);
-        return new ZoneTraffic(topic, zone, share(counts[0], isLocal), share(counts[1], isLocal));
-    }
-
-    private static Share share(String count, boolean isLocal) {
-        long messages = Long.parseLong(count);
+    private static Share share(long messages, boolean isLocal) {
         return new Share(isLocal ? messages : 0, messages);
     }
 

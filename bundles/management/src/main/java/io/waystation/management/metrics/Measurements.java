@@ -3,7 +3,7 @@ package io.waystation.management.metrics;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Replica;
 import io.waystation.management.connect.ReplicaFacts;
-import io.waystation.management.connect.ReplicaStatistics;
+import io.waystation.spi.status.ReplicaStatistics;
 
 import java.util.HashMap;
 import java.util.List;

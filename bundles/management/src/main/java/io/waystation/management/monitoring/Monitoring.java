@@ -4,10 +4,10 @@ import io.waystation.management.alert.Alarm;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.Replica;
 import io.waystation.management.connect.ReplicaFacts;
-import io.waystation.management.connect.ReplicaStatistics;
 import io.waystation.management.metrics.Series;
 import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.status.ReplicaStatistics;
 
 import org.jspecify.annotations.Nullable;
 

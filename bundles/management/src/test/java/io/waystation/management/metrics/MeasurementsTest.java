@@ -41,9 +41,16 @@ final class MeasurementsTest {
                                 new ReplicaFacts(
                                         "n2",
                                         Map.of(
-                                                "waystation.zone", "north",
-                                                "t@east", "1 3",
-                                                "t@west", "4 0")),
+                                                "waystation.zone",
+                                                "north",
+                                                "waystation.alarm.LAG.t@billing",
+                                                "5 Consumers lag",
+                                                "client 10.0.0.1@42",
+                                                "10.0.0.1\tkey\t",
+                                                "t@east",
+                                                "1 3",
+                                                "t@west",
+                                                "4 0")),
                                 ReplicaFacts.NONE)));
         assertEquals(99, new Share(999, 1_000).percent());
     }

@@ -1,0 +1,95 @@
+package io.waystation.spi.status;
+
+import io.waystation.spi.Term;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.status.BrokerStatus.Client;
+import io.waystation.spi.status.BrokerStatus.ZoneCount;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Reads a broker's runtime table. Its keys are released and must not change. */
+record StatusDecoder(Map<String, String> table) {
+    private static final String PREFIX = "waystation.";
+    private static final String CLIENT = "client ";
+
+    BrokerStatus decode() {
+        return new BrokerStatus(
+                text("node"),
+                text("zone"),
+                text("strategy"),
+                (int) number("minInSync", 0),
+                text("role"),
+                new Term(number("term", 0)),
+                text("master"),
+                Stream.of(text("inSync").split(",", -1)).filter(name -> !name.isEmpty()).toList(),
+                number("committed", -1),
+                number("appended", -1),
+                number("holes", 0),
+                statistics(),
+                ReplicaAlarm.listIn(table),
+                clients(),
+                zoneCounts());
+    }
+
+    private ReplicaStatistics statistics() {
+        return new ReplicaStatistics(
+                first("putTps"),
+                first("getTransferredTps"),
+                first("putMessageTimesTotal"),
+                first("commitLogDiskRatio"),
+                first(PREFIX + "heapRatio"),
+                first(PREFIX + "latencyMs"),
+                first("msgPutTotalTodayNow"),
+                first("msgGetTotalTodayNow"),
+                first("waitingSendBytes"),
+                text("sendLatencyUs"));
+    }
+
+    private List<Client> clients() {
+        return table.entrySet().stream()
+                .filter(entry -> entry.getKey().startsWith(CLIENT))
+                .map(StatusDecoder::client)
+                .toList();
+    }
+
+    private static Client client(Map.Entry<String, String> entry) {
+        String[] parts = entry.getValue().split("\t", 3);
+        return new Client(entry.getKey().substring(CLIENT.length()), parts[0], parts[1], parts[2]);
+    }
+
+    private List<ZoneCount> zoneCounts() {
+        return table.entrySet().stream()
+                .filter(entry -> isZoneCount(entry.getKey()))
+                .map(StatusDecoder::zoneCount)
+                .toList();
+    }
+
+    /** The key is {@code topic@zone}; client ids and alarm subjects can contain that sign too. */
+    private static boolean isZoneCount(String key) {
+        return key.indexOf('@') > 0 && !key.startsWith(CLIENT) && !key.startsWith(PREFIX);
+    }
+
+    private static ZoneCount zoneCount(Map.Entry<String, String> entry) {
+        String[] names = entry.getKey().split("@", 2);
+        String[] counts = entry.getValue().split(" ", -1);
+        return new ZoneCount(
+                names[0], names[1], Long.parseLong(counts[0]), Long.parseLong(counts[1]));
+    }
+
+    private String text(String name) {
+        return table.getOrDefault(PREFIX + name, "");
+    }
+
+    private long number(String name, long ifAbsent) {
+        String value = text(name);
+        return value.isEmpty() ? ifAbsent : Long.parseLong(value);
+    }
+
+    /** A rate has one number for each window; the first is the shortest. */
+    private double first(String key) {
+        String value = table.getOrDefault(key, "").strip();
+        return value.isEmpty() ? 0 : Double.parseDouble(value.split(" ", -1)[0]);
+    }
+}
