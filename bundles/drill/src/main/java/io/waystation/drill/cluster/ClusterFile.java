@@ -27,6 +27,9 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
+    /** The first release stored no broker port, and left no room for API and VIP ports. */
+    private static final int FIRST_RELEASE_BROKER_OFFSET = 4;
+
     ClusterFile {
         nodes = List.copyOf(nodes);
     }
@@ -67,12 +70,14 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
 
     private static ClusterNode node(Path folder, JsonNode json) {
         String name = json.required("node").asText();
+        int firstPort = json.required("firstPort").asInt();
         JsonNode pid = json.get("pid");
         return new ClusterNode(
                 name,
                 folder.resolve(name),
                 json.path("host").asText(ClusterNode.LOOPBACK),
-                json.required("firstPort").asInt(),
+                firstPort,
+                json.path("brokerPort").asInt(firstPort + FIRST_RELEASE_BROKER_OFFSET),
                 pid == null
                         ? null
                         : new NodeProcess(pid.asLong(), json.required("startTicks").asLong()));
@@ -90,6 +95,7 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
             ObjectNode entry = list.addObject();
             entry.put("node", node.name());
             entry.put("host", node.host()).put("firstPort", node.firstPort());
+            entry.put("brokerPort", node.brokerPort());
             NodeProcess process = node.process();
             if (process != null) {
                 entry.put("pid", process.pid()).put("startTicks", process.startTicks());
@@ -189,6 +195,10 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
         settings.computeIfPresent(ClusterPlan.ZONES, (_, _) -> plan.zone(node.name()));
         if (plan.isVoteOnly(node.name())) {
             settings.put("node.roles", "nameserver,console");
+        }
+        // Only where it is used: the first release rejects the key.
+        if (!settings.getOrDefault("node.roles", "console").contains("console")) {
+            settings.putIfAbsent("api.port", Integer.toString(node.apiPort()));
         }
         StringBuilder text = new StringBuilder();
         settings.forEach((key, value) -> text.append(key).append(" = ").append(value).append('\n'));

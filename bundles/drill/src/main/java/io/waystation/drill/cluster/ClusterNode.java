@@ -13,23 +13,34 @@ import java.time.Duration;
  * @param home its folder
  * @param host its address
  * @param firstPort of its row of ports: name server, exchange of routes, node to node, console,
- *     then one for each group
+ *     API, two VIP ports, then one for each group
+ * @param brokerPort of the first group
  * @param process what was started last; null before
  */
 record ClusterNode(
-        String name, Path home, String host, int firstPort, @Nullable NodeProcess process) {
+        String name,
+        Path home,
+        String host,
+        int firstPort,
+        int brokerPort,
+        @Nullable NodeProcess process) {
 
     /** The host of nodes that are on this machine like any other process. */
     static final String LOOPBACK = "127.0.0.1";
 
     /** Ports in front of those of the groups. */
-    static final int PORTS_OF_NODE = 4;
+    static final int PORTS_OF_NODE = 7;
 
     /** Long enough for a hand-over. */
     private static final Duration API_TIMEOUT = Duration.ofSeconds(10);
 
+    /** Creates a node that has never been started. */
+    ClusterNode(String name, Path home, String host, int firstPort) {
+        this(name, home, host, firstPort, firstPort + PORTS_OF_NODE, null);
+    }
+
     ClusterNode with(NodeProcess started) {
-        return new ClusterNode(name, home, host, firstPort, started);
+        return new ClusterNode(name, home, host, firstPort, brokerPort, started);
     }
 
     String site() {
@@ -68,8 +79,8 @@ record ClusterNode(
         return firstPort + 3;
     }
 
-    int brokerPort() {
-        return firstPort + PORTS_OF_NODE;
+    int apiPort() {
+        return firstPort + 4;
     }
 
     /**

@@ -109,7 +109,7 @@ public final class LocalCluster implements AutoCloseable {
         List<ClusterNode> nodes = new ArrayList<>();
         for (String name : plan.nodeNames()) {
             int port = firstPort + nodes.size() * portsOfNode;
-            nodes.add(new ClusterNode(name, folder.resolve(name), host.apply(name), port, null));
+            nodes.add(new ClusterNode(name, folder.resolve(name), host.apply(name), port));
         }
         ClusterFile file = new ClusterFile(plan, HexFormat.of().formatHex(secret), nodes);
         nodes.forEach(node -> prepare(node, file.settingsOf(node)));
@@ -216,7 +216,7 @@ public final class LocalCluster implements AutoCloseable {
         try (ClusterLock lock = new ClusterLock(folder)) {
             int port = FreePorts.row(ClusterNode.PORTS_OF_NODE + plan().groups());
             Path home = folder.resolve(name);
-            ClusterNode node = new ClusterNode(name, home, ClusterNode.LOOPBACK, port, null);
+            ClusterNode node = new ClusterNode(name, home, ClusterNode.LOOPBACK, port);
             prepare(node, file.settingsOfNew(node));
             file = file.withNew(node);
             launch(node);

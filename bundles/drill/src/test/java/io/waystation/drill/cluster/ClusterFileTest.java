@@ -1,6 +1,7 @@
 package io.waystation.drill.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -62,8 +63,31 @@ class ClusterFileTest {
                         "cluster.nodes = n1@127.0.0.1:1002,n2@127.0.0.1:1102,"
                                 + "n3@127.0.0.1:1202,n4@127.0.0.1:1302"),
                 lines::toString);
-        assertTrue(lines.contains("broker.port = 1104"), lines::toString);
+        assertTrue(lines.contains("broker.port = 1107"), lines::toString);
         assertTrue(lines.contains("store.flush = async"), lines::toString);
+    }
+
+    @Test
+    void onlyNodesWithoutTheConsoleGetAnApiPort() {
+        ClusterFile brokers =
+                cluster(new ClusterPlan(2, 1, "sync", Map.of("node.roles", "nameserver,broker")));
+        assertTrue(brokers.settingsOf(brokers.node("n1")).contains("api.port = 1004\n"));
+        assertTrue(brokers.settingsOf(brokers.node("n2")).contains("api.port = 1104\n"));
+        ClusterFile consoles = cluster(new ClusterPlan(2, 1, "sync", Map.of()));
+        assertFalse(consoles.settingsOf(consoles.node("n1")).contains("api.port"));
+    }
+
+    @Test
+    void aClusterOfTheFirstReleaseKeepsItsPorts() throws Exception {
+        Files.writeString(
+                ClusterFile.in(folder),
+                """
+                {"strategy": "sync", "groups": 2, "secret": "s", "settings": {},
+                 "nodes": [{"node": "n1", "host": "127.0.0.1", "firstPort": 2000},
+                           {"node": "n2", "host": "127.0.0.1", "firstPort": 2006}]}
+                """);
+        ClusterFile.read(folder).write(folder);
+        assertEquals("127.0.0.1:2011", ClusterFile.read(folder).node("n2").broker(1));
     }
 
     @Test
@@ -96,8 +120,7 @@ class ClusterFileTest {
                                                 name,
                                                 folder.resolve(name),
                                                 ClusterNode.LOOPBACK,
-                                                900 + 100 * Integer.parseInt(name.substring(1)),
-                                                null))
+                                                900 + 100 * Integer.parseInt(name.substring(1))))
                         .toList();
         return new ClusterFile(plan, "secret-of-this-cluster", nodes);
     }
