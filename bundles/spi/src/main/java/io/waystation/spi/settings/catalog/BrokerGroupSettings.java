@@ -40,7 +40,9 @@ final class BrokerGroupSettings {
                             10911,
                             "Port of the broker, to which producers and consumers connect. With"
                                     + " broker.groups, it is the port of the first group, and each"
-                                    + " further group uses the next port."));
+                                    + " further group uses the next port, plus 100 if that is"
+                                    + " transport.port: 10911, 10912, 11013, 10914. Groups"
+                                    + " created at run time use steps of 10: 10921, 10931."));
 
     private BrokerGroupSettings() {}
 }
