@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Sends numbered messages in the background, and checks that each acknowledged one is stored. */
 public final class AcknowledgedMessages implements AutoCloseable {
@@ -27,6 +28,7 @@ public final class AcknowledgedMessages implements AutoCloseable {
     private static final long INTERVAL_MS = 100;
 
     private final String topic;
+    private final Function<String, ClientOptions> options;
     private final Waystation client;
     private final Producer producer;
     private final Map<String, String> groupByBody = new ConcurrentHashMap<>();
@@ -34,8 +36,15 @@ public final class AcknowledgedMessages implements AutoCloseable {
     private int sent;
 
     public AcknowledgedMessages(String nameServers, String topic) {
+        this(nameServers, topic, ClientOptions::of);
+    }
+
+    /** Connects with the options that a function returns for a list of name servers. */
+    public AcknowledgedMessages(
+            String nameServers, String topic, Function<String, ClientOptions> options) {
+        this.options = options;
         this.topic = topic;
-        client = Waystation.connect(ClientOptions.of(nameServers));
+        client = Waystation.connect(options.apply(nameServers));
         producer = client.producer(ProducerOptions.group("acknowledged"));
         var unused =
                 sender.scheduleWithFixedDelay(this::send, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
@@ -65,7 +74,7 @@ public final class AcknowledgedMessages implements AutoCloseable {
      */
     public Set<String> missing(String nameServers) {
         Set<String> missing = new TreeSet<>(groupByBody.keySet());
-        try (Waystation reader = Waystation.connect(ClientOptions.of(nameServers))) {
+        try (Waystation reader = Waystation.connect(options.apply(nameServers))) {
             Puller puller = reader.puller("verifier");
             for (MessageQueue queue : puller.queues(topic)) {
                 for (long offset = 0, end = puller.maxOffset(queue); offset < end; ) {
