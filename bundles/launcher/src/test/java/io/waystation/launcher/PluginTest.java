@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,29 @@ class PluginTest {
                         "-mine 2.0.0",
                         "-shipped 1.0.0"),
                 lines(trace));
+    }
+
+    @Test
+    @Tag("full")
+    void anUnknownStrategyWaitsForItsPluginAndSaysSo() throws IOException {
+        Path shipped = Files.createDirectory(folder.resolve("shipped"));
+        InstalledTree tree =
+                InstalledTree.in(
+                        folder,
+                        List.of(
+                                SampleBundle.named("sample.broker", "1.0.0")
+                                        .header("Waystation-Role", "broker")
+                                        .writeTo(shipped)));
+        try (NodeProcess node =
+                NodeProcess.start(
+                        tree,
+                        folder.resolve("home"),
+                        "run",
+                        "-Dbroker.port=0",
+                        "-Dbroker.strategy=mine")) {
+            node.awaitLog("broker.strategy 'mine' is not shipped with Waystation");
+            assertEquals(0, node.terminate().exitCode());
+        }
     }
 
     @Test
