@@ -130,12 +130,11 @@ class LayersTest {
                     .whereLayer(WEBAPP)
                     .mayOnlyAccessLayers(MANAGEMENT)
                     .whereLayer(DRILL)
-                    .mayOnlyAccessLayers(WIRE, CLIENT)
+                    .mayOnlyAccessLayers(SPI, WIRE, CLIENT)
                     .whereLayer(LAUNCHER)
                     .mayOnlyAccessLayers(SPI, WIRE, STORE, CLIENT, DRILL)
                     .ignoreDependency(
-                            JavaClass.Predicates.resideInAnyPackage(
-                                    "io.waystation.webapp..", "io.waystation.drill.."),
+                            JavaClass.Predicates.resideInAnyPackage("io.waystation.webapp.."),
                             JavaClass.Predicates.resideInAnyPackage(
                                     "io.waystation.spi.file",
                                     "io.waystation.spi.tls",
