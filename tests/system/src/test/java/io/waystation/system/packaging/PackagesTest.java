@@ -267,8 +267,9 @@ class PackagesTest {
         assertEquals("", system.run("journalctl -u waystation | grep WARN || true"));
         // The JVM silently ignores a class-data archive that no longer fits.
         system.run(
-                "test ! -e $1 || grep -q $1 /proc/$(systemctl show -P MainPID waystation)/maps",
-                "/usr/lib/waystation/lib/classes.jsa");
+                "test ! -e /usr/lib/waystation$1 || grep -q $1 /proc/$(systemctl show -P MainPID"
+                        + " waystation)/maps",
+                "/lib/classes.jsa");
         assertContains("\nhello\n", system.run(block("first-message")));
         assertEquals(
                 "waystation",
