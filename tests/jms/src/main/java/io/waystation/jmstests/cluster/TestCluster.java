@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Nodes of the installed tree with default settings, killed at the latest when the JVM exits. Not
@@ -53,8 +54,14 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts the nodes of a plan and waits until all replicas are in sync. */
     public TestCluster(ClusterPlan plan) {
+        this(plan, unstarted -> {});
+    }
+
+    /** Also runs a step before the first start, such as connecting the nodes through relays. */
+    public TestCluster(ClusterPlan plan, Consumer<LocalCluster> preparation) {
         nodes = LocalCluster.create(directory, plan, PROGRAM, line -> {});
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        preparation.accept(nodes);
         nodes.start(LIMIT);
         nodes.awaitInSync(LIMIT);
     }

@@ -3,7 +3,10 @@ package io.waystation.jmstests.failover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.ReplicaStatus;
+import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.jms.WaystationConnectionFactory;
 import io.waystation.jms.destination.WaystationQueue;
 import io.waystation.jmstests.cluster.TestCluster;
@@ -14,7 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -35,6 +40,9 @@ class MasterFailoverTest {
     private static final long WAIT_MS = TestCluster.LIMIT.toMillis();
     private static final Queue IN = new WaystationQueue("ORDERS.IN");
     private static final Queue OUT = new WaystationQueue("ORDERS.OUT");
+
+    /** Time for a faulty master to acknowledge what it cannot replicate. */
+    private static final long ISOLATION_MS = 500;
 
     private final Semaphore progress = new Semaphore(0);
     private final List<JMSException> problems = new CopyOnWriteArrayList<>();
@@ -59,7 +67,9 @@ class MasterFailoverTest {
     }
 
     private void run(String strategy, int groups, Fault... faults) throws Exception {
-        try (TestCluster cluster = new TestCluster(3, groups, strategy, false);
+        ClusterPlan plan =
+                new ClusterPlan(3, groups, strategy, Map.of("node.roles", "nameserver,broker"));
+        try (TestCluster cluster = new TestCluster(plan, LocalCluster::cables);
                 ExecutorService threads = Executors.newCachedThreadPool();
                 JMSContext context =
                         new WaystationConnectionFactory(cluster.url())
@@ -74,8 +84,11 @@ class MasterFailoverTest {
 
             Future<Integer> produced = threads.submit(() -> produce(producer));
             Future<?> forwarded = threads.submit(() -> forward(worker));
-            inject(cluster, List.of(faults), List.of(produced, forwarded));
-            isProducing = false;
+            try {
+                inject(cluster, List.of(faults), List.of(produced, forwarded), threads);
+            } finally {
+                isProducing = false;
+            }
             int count = produced.get();
             forwarded.get();
 
@@ -94,22 +107,54 @@ class MasterFailoverTest {
         }
     }
 
-    private void inject(TestCluster cluster, List<Fault> faults, List<Future<?>> clients)
+    private void inject(
+            TestCluster cluster,
+            List<Fault> faults,
+            List<Future<?>> clients,
+            ExecutorService threads)
             throws Exception {
         LocalCluster nodes = cluster.nodes();
         for (Fault fault : faults) {
             nodes.start(TestCluster.LIMIT);
             nodes.awaitInSync(TestCluster.LIMIT);
             awaitProgress(clients);
-            String master = cluster.master().node();
             if (fault == Fault.KILL) {
-                nodes.kill(master);
+                killMaster(cluster, threads);
                 awaitProgress(clients);
             } else {
+                String master = cluster.master().node();
                 nodes.pause(master);
                 awaitProgress(clients);
                 nodes.resume(master);
             }
+        }
+    }
+
+    /**
+     * Kills the master with writes that a retry could duplicate, and others that it must repeat.
+     */
+    private static void killMaster(TestCluster cluster, ExecutorService threads) throws Exception {
+        LocalCluster nodes = cluster.nodes();
+        ReplicaStatus master = cluster.master();
+        try (JMSContext observer = new WaystationConnectionFactory(cluster.url()).createContext();
+                InterruptedWrites unanswered = new InterruptedWrites(master.broker(), observer);
+                InterruptedWrites unreplicated = new InterruptedWrites(master.broker(), observer)) {
+            unanswered.startWithoutResponses(threads);
+            nodes.cables()
+                    .cut(
+                            master.node(),
+                            nodes.plan().nodeNames(),
+                            EnumSet.allOf(TcpRelay.Direction.class));
+            unreplicated.start(threads);
+            unreplicated.awaitResponses(ISOLATION_MS);
+            nodes.kill(master.node());
+
+            String successor = cluster.master().broker();
+            unanswered.failOverTo(successor);
+            unreplicated.failOverTo(successor);
+            unanswered.assertAppliedOnce("lost responses");
+            unreplicated.assertAppliedOnce("the death of an isolated master");
+            nodes.cables().mend();
         }
     }
 

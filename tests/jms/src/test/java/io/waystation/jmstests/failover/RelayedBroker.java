@@ -19,17 +19,20 @@ import java.util.Map;
 
 import javax.jms.ConnectionFactory;
 
-/** The shared node behind a relay, and a name server whose route leads through that relay. */
+/** A broker behind a relay, and a name server whose route leads through that relay. */
 final class RelayedBroker implements AutoCloseable {
-    final TcpRelay relay =
-            new TcpRelay(Addresses.parse(TestCluster.shared().master().broker()).getPort());
+    final TcpRelay relay;
     private final IoThreads threads = new IoThreads("relayed-name-server", 1);
     private final RemotingServer nameServer;
+    private volatile byte[] route;
 
     RelayedBroker() throws IOException {
-        BrokerData group =
-                new BrokerData("test", "g1", Map.of(0L, "127.0.0.1:" + relay.port()), null);
-        byte[] route = new TopicRouteData(List.of(group), List.of(), null).encode();
+        this(TestCluster.shared().master().broker());
+    }
+
+    RelayedBroker(String address) throws IOException {
+        relay = new TcpRelay(Addresses.parse(address).getPort());
+        routeTo("127.0.0.1:" + relay.port());
         nameServer =
                 RemotingServer.start(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -38,6 +41,11 @@ final class RelayedBroker implements AutoCloseable {
                                 channel.respond(
                                         request.response(ResponseCode.SUCCESS).withBody(route)),
                         new RemotingOptions());
+    }
+
+    void routeTo(String address) {
+        BrokerData group = new BrokerData("test", "g1", Map.of(0L, address), null);
+        route = new TopicRouteData(List.of(group), List.of(), null).encode();
     }
 
     ConnectionFactory factory(String options) {
