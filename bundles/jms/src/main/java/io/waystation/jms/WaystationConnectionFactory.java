@@ -8,6 +8,7 @@ import io.waystation.jms.context.WaystationXAContext;
 import io.waystation.jms.link.ConnectionUrl;
 import io.waystation.jms.session.Domain;
 import io.waystation.jms.session.WaystationConnection;
+import io.waystation.jms.session.WaystationXAConnection;
 import io.waystation.wire.Credentials;
 
 import org.jspecify.annotations.Nullable;
@@ -152,7 +153,7 @@ public class WaystationConnectionFactory
     @Override
     public XAConnection createXAConnection(@Nullable String name, @Nullable String secret)
             throws JMSException {
-        return connect(Domain.ANY, name, secret);
+        return connectXa(Domain.ANY, name, secret);
     }
 
     @Override
@@ -163,7 +164,7 @@ public class WaystationConnectionFactory
     @Override
     public XAQueueConnection createXAQueueConnection(@Nullable String name, @Nullable String secret)
             throws JMSException {
-        return connect(Domain.QUEUE, name, secret);
+        return connectXa(Domain.QUEUE, name, secret);
     }
 
     @Override
@@ -174,7 +175,7 @@ public class WaystationConnectionFactory
     @Override
     public XATopicConnection createXATopicConnection(@Nullable String name, @Nullable String secret)
             throws JMSException {
-        return connect(Domain.TOPIC, name, secret);
+        return connectXa(Domain.TOPIC, name, secret);
     }
 
     @Override
@@ -207,18 +208,47 @@ public class WaystationConnectionFactory
 
     @Override
     public XAJMSContext createXAContext(@Nullable String name, @Nullable String secret) {
-        return WaystationXAContext.create(unchecked(() -> connect(Domain.ANY, name, secret)));
+        return WaystationXAContext.create(unchecked(() -> connectXa(Domain.ANY, name, secret)));
     }
 
     private WaystationConnection connect(
             Domain domain, @Nullable String name, @Nullable String secret) throws JMSException {
+        return open(WaystationConnection::new, domain, name, secret);
+    }
+
+    private WaystationXAConnection connectXa(
+            Domain domain, @Nullable String name, @Nullable String secret) throws JMSException {
+        return open(WaystationXAConnection::new, domain, name, secret);
+    }
+
+    private interface ConnectionConstructor<C> {
+        C create(ConnectionUrl url, Optional<Credentials> credentials, Domain domain)
+                throws JMSException;
+    }
+
+    /** Connects to the cluster and claims the client ID, if one is configured. */
+    private <C extends Connection> C open(
+            ConnectionConstructor<C> constructor,
+            Domain domain,
+            @Nullable String name,
+            @Nullable String secret)
+            throws JMSException {
         ConnectionUrl parsed = ConnectionUrl.parse(url);
         Optional<Credentials> credentials =
                 name == null || name.isEmpty()
                         ? parsed.credentials(user, password)
                         : parsed.credentials(name, secret);
-        return WaystationConnection.open(
-                parsed, credentials, clientID == null ? parsed.clientId() : clientID, domain);
+        String id = clientID == null ? parsed.clientId() : clientID;
+        C connection = constructor.create(parsed, credentials, domain);
+        if (id != null && !id.isEmpty()) {
+            try {
+                connection.setClientID(id);
+            } catch (JMSException e) {
+                connection.close();
+                throw e;
+            }
+        }
+        return connection;
     }
 
     @Override

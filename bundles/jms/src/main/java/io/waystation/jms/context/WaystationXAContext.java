@@ -4,6 +4,7 @@ import static io.waystation.jms.error.JmsExceptions.unchecked;
 
 import io.waystation.jms.session.WaystationConnection;
 import io.waystation.jms.session.WaystationSession;
+import io.waystation.jms.session.WaystationXAConnection;
 
 import javax.jms.JMSContext;
 import javax.jms.JMSException;
@@ -15,17 +16,17 @@ import javax.transaction.xa.XAResource;
 public final class WaystationXAContext extends WaystationContext implements XAJMSContext {
 
     /** Takes ownership of the connection. */
-    public static XAJMSContext create(WaystationConnection connection) {
+    public static XAJMSContext create(WaystationXAConnection connection) {
         return new WaystationXAContext(connection);
     }
 
-    private WaystationXAContext(WaystationConnection connection) {
+    private WaystationXAContext(WaystationXAConnection connection) {
         super(connection, SESSION_TRANSACTED);
     }
 
     @Override
     WaystationSession openSession(WaystationConnection parent) throws JMSException {
-        return parent.createXASession();
+        return ((WaystationXAConnection) parent).createXASession();
     }
 
     @Override

@@ -22,6 +22,9 @@ final class ForeignMessages {
     static WaystationMessage copy(Message foreign) throws JMSException {
         WaystationMessage copy = copyBody(foreign);
         copy.setJMSCorrelationID(foreign.getJMSCorrelationID());
+        if (copy.getJMSCorrelationID() == null) {
+            copyBinaryCorrelationId(foreign, copy);
+        }
         copy.setJMSReplyTo(foreign.getJMSReplyTo());
         copy.setJMSType(foreign.getJMSType());
         Enumeration<?> names = foreign.getPropertyNames();
@@ -30,6 +33,14 @@ final class ForeignMessages {
             copy.setObjectProperty(name, foreign.getObjectProperty(name));
         }
         return copy;
+    }
+
+    private static void copyBinaryCorrelationId(Message foreign, WaystationMessage copy) {
+        try {
+            copy.setJMSCorrelationIDAsBytes(foreign.getJMSCorrelationIDAsBytes());
+        } catch (JMSException | UnsupportedOperationException ignored) {
+            // The binary form is optional, and some providers throw if it is not set.
+        }
     }
 
     private static WaystationMessage copyBody(Message foreign) throws JMSException {

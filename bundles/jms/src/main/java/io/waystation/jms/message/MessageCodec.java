@@ -28,7 +28,7 @@ import javax.jms.Message;
 public final class MessageCodec {
 
     private static final Logger LOG = LoggerFactory.getLogger(MessageCodec.class);
-    private static final String DELIVERY_COUNT = "JMSXDeliveryCount";
+    static final String DELIVERY_COUNT = "JMSXDeliveryCount";
 
     private final ClassAllowList allowed;
     private final TemporaryDestination.Deleter deleter;

@@ -246,9 +246,10 @@ public class WaystationMessage implements Message {
                 : id.getBytes(ISO_8859_1.newEncoder().canEncode(id) ? ISO_8859_1 : UTF_8);
     }
 
+    /** Keeps {@code JMSXDeliveryCount}, which describes the delivery and is never sent. */
     @Override
     public void clearProperties() {
-        properties.clear();
+        properties.keySet().retainAll(Collections.singleton(MessageCodec.DELIVERY_COUNT));
         propertiesReadOnly = false;
     }
 

@@ -51,7 +51,7 @@ public class SendOptions {
         }
         try {
             message.setJMSDeliveryTime(deliveryTime);
-        } catch (AbstractMethodError | NoSuchMethodError ignored) {
+        } catch (AbstractMethodError | NoSuchMethodError | UnsupportedOperationException ignored) {
             // The message's provider, or the API on the class path, is JMS 1.1.
         }
     }

@@ -71,6 +71,7 @@ final class WaystationBrowser implements QueueBrowser {
     public Enumeration<Message> getEnumeration() throws JMSException {
         Scan scan = new Scan();
         scan.loadPage();
+        scan.isFirstPageEmpty = scan.page.isEmpty();
         return scan;
     }
 
@@ -92,6 +93,9 @@ final class WaystationBrowser implements QueueBrowser {
         private @Nullable Long cursor;
         private @Nullable Message next;
 
+        /** If so, the first access looks again for messages that have arrived since. */
+        private boolean isFirstPageEmpty;
+
         void loadPage() throws JMSException {
             checkOpen();
             JmsFields response = readPage(cursor, PAGE_SIZE);
@@ -100,6 +104,12 @@ final class WaystationBrowser implements QueueBrowser {
         }
 
         private void findNext() throws JMSException {
+            if (isFirstPageEmpty) {
+                isFirstPageEmpty = false;
+                if (!isClosed && session.isOpen()) {
+                    loadPage();
+                }
+            }
             while (next == null && (!page.isEmpty() || cursor != null)) {
                 if (page.isEmpty()) {
                     loadPage();

@@ -30,14 +30,14 @@ import javax.jms.IllegalStateException;
 import javax.jms.InvalidClientIDException;
 import javax.jms.JMSException;
 import javax.jms.Queue;
+import javax.jms.QueueConnection;
 import javax.jms.ServerSessionPool;
 import javax.jms.Session;
 import javax.jms.Topic;
-import javax.jms.XAQueueConnection;
-import javax.jms.XATopicConnection;
+import javax.jms.TopicConnection;
 
 /** A JMS connection, which continues on the new master after a failover. Thread-safe. */
-public final class WaystationConnection implements XAQueueConnection, XATopicConnection {
+public class WaystationConnection implements QueueConnection, TopicConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(WaystationConnection.class);
 
@@ -60,8 +60,8 @@ public final class WaystationConnection implements XAQueueConnection, XATopicCon
     private volatile boolean isStarted;
     private volatile boolean isClosing;
 
-    private WaystationConnection(
-            ConnectionUrl url, Optional<Credentials> credentials, Domain domain)
+    /** Connects to the cluster. */
+    public WaystationConnection(ConnectionUrl url, Optional<Credentials> credentials, Domain domain)
             throws JMSException {
         this.url = url;
         this.domain = domain;
@@ -69,25 +69,6 @@ public final class WaystationConnection implements XAQueueConnection, XATopicCon
         destinations = new ConnectionDestinations(link);
         reader = new MessageReader(link, new MessageCodec(url.allowedClasses(), destinations));
         supervisor = LinkSupervisor.connect(link, url, credentials);
-    }
-
-    /** Connects to the cluster and claims the client ID, if one is configured. */
-    public static WaystationConnection open(
-            ConnectionUrl url,
-            Optional<Credentials> credentials,
-            @Nullable String clientId,
-            Domain domain)
-            throws JMSException {
-        WaystationConnection connection = new WaystationConnection(url, credentials, domain);
-        if (clientId != null && !clientId.isEmpty()) {
-            try {
-                connection.setClientID(clientId);
-            } catch (JMSException e) {
-                connection.close();
-                throw e;
-            }
-        }
-        return connection;
     }
 
     /** Rejects a value that is not one of the four session modes. */
@@ -122,21 +103,6 @@ public final class WaystationConnection implements XAQueueConnection, XATopicCon
         return register(new WaystationSession(this, Domain.TOPIC, sessionMode(transacted, mode)));
     }
 
-    @Override
-    public WaystationXASession createXASession() throws JMSException {
-        return register(new WaystationXASession(this, Domain.ANY));
-    }
-
-    @Override
-    public WaystationXASession createXAQueueSession() throws JMSException {
-        return register(new WaystationXASession(this, Domain.QUEUE));
-    }
-
-    @Override
-    public WaystationXASession createXATopicSession() throws JMSException {
-        return register(new WaystationXASession(this, Domain.TOPIC));
-    }
-
     private static int sessionMode(boolean transacted, int mode) throws JMSException {
         if (transacted) {
             return Session.SESSION_TRANSACTED;
@@ -146,7 +112,7 @@ public final class WaystationConnection implements XAQueueConnection, XATopicCon
         return mode == Session.SESSION_TRANSACTED ? Session.AUTO_ACKNOWLEDGE : mode;
     }
 
-    private <S extends WaystationSession> S register(S session) throws JMSException {
+    final <S extends WaystationSession> S register(S session) throws JMSException {
         try (Mutex.Hold hold = link.mutex().hold()) {
             markUsed();
             link.checkUsable();
@@ -287,7 +253,7 @@ public final class WaystationConnection implements XAQueueConnection, XATopicCon
     @Override
     public void stop() throws JMSException {
         try (Mutex.Hold hold = link.mutex().hold()) {
-            markUsed();
+            checkOpen();
             for (WaystationSession session : sessions) {
                 session.dispatcher.checkNotInListener("stop its own connection");
             }

@@ -45,6 +45,7 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
     private final boolean noLocal;
     private volatile @Nullable MessageListener listener;
     private boolean isClosing;
+    private boolean isReceiving;
     private volatile @Nullable Request closeRequest;
 
     private WaystationConsumer(WaystationSession session, JmsFields definition) {
@@ -168,9 +169,14 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
     private Dispatcher.@Nullable Turn nextTurn(long startNs, long timeoutNs) throws JMSException {
         try (Mutex.Hold hold = link.mutex().hold()) {
             session.work.checkNotAborted();
-            return awaitMessage(startNs, timeoutNs) || drain()
-                    ? dispatcher.begin(buffer.take(), this, null)
-                    : null;
+            isReceiving = true;
+            try {
+                return awaitMessage(startNs, timeoutNs) || drain()
+                        ? dispatcher.begin(buffer.take(), this, null)
+                        : null;
+            } finally {
+                isReceiving = false;
+            }
         }
     }
 
@@ -232,6 +238,10 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
     public void setMessageListener(@Nullable MessageListener newListener) throws JMSException {
         try (Mutex.Hold hold = link.mutex().hold()) {
             checkOpen();
+            if (isReceiving && newListener != null) {
+                throw new IllegalStateException(
+                        "A MessageListener cannot be set while a receive is in progress");
+            }
             if (listener != null && newListener == null) {
                 buffer.giveBack(JmsOperation.RECALL);
             }

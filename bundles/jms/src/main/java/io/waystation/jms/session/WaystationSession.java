@@ -431,6 +431,10 @@ public class WaystationSession implements QueueSession, TopicSession {
         domain.require(needed);
     }
 
+    final boolean isOpen() {
+        return !isClosed;
+    }
+
     final void checkOpen() throws IllegalStateException {
         connection.checkOpen();
         if (isClosed) {

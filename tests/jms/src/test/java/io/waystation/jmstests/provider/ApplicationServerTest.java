@@ -88,7 +88,7 @@ class ApplicationServerTest extends JmsFixture {
 
     @Test
     void workAfterATransactionTimeoutIsRefusedNotCommitted() throws Exception {
-        XASession xa = ((XAConnection) connection).createXASession();
+        XASession xa = connectXa().createXASession();
         XAResource resource = xa.getXAResource();
         Xid xid = new TestXid();
         resource.start(xid, XAResource.TMNOFLAGS);
@@ -109,7 +109,7 @@ class ApplicationServerTest extends JmsFixture {
 
     @Test
     void aBranchOutlivesItsSession() throws Exception {
-        XASession xa = ((XAConnection) connection).createXASession();
+        XASession xa = connectXa().createXASession();
         Xid xid = new TestXid();
         xa.getXAResource().start(xid, XAResource.TMNOFLAGS);
         sendIn(xa, queue, "a");
@@ -117,5 +117,11 @@ class ApplicationServerTest extends JmsFixture {
         xa.getXAResource().end(xid, XAResource.TMSUCCESS);
         xa.getXAResource().commit(xid, true);
         expectInQueue("a");
+    }
+
+    private XAConnection connectXa() throws Exception {
+        XAConnection started = closeLater(factoryWith("").createXAConnection());
+        started.start();
+        return started;
     }
 }

@@ -4,6 +4,7 @@ import static io.waystation.jms.error.JmsExceptions.runUnchecked;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,6 +29,7 @@ import javax.jms.QueueConnection;
 import javax.jms.QueueConnectionFactory;
 import javax.jms.Session;
 import javax.jms.TopicConnection;
+import javax.jms.XAConnection;
 
 /** JMS 2.0, chapter 6: client IDs, starting, stopping and closing. */
 class ConnectionTest extends SpecFixture {
@@ -41,6 +43,33 @@ class ConnectionTest extends SpecFixture {
                 () -> connection.setClientID("late"));
         first.close();
         assertEquals(name, connectAs(name).getClientID());
+    }
+
+    @Test
+    void stoppingANewConnectionLeavesItsClientIdOpen() throws Exception {
+        Connection unused = closeLater(factory.createConnection());
+        unused.stop();
+        unused.setClientID(name);
+        assertEquals(name, unused.getClientID());
+    }
+
+    @Test
+    void anOrdinaryConnectionIsNotAnXaConnection() {
+        assertFalse(connection instanceof XAConnection);
+    }
+
+    @Test
+    void aListenerCannotBeSetDuringAReceive() throws Exception {
+        MessageConsumer consumer = session.createConsumer(queue);
+        CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+        Thread receiver = Thread.ofPlatform().start(() -> check(outcome, () -> next(consumer)));
+        while (receiver.getState() != Thread.State.TIMED_WAITING) {
+            assertBlocked(outcome);
+        }
+        assertThrows(IllegalStateException.class, () -> consumer.setMessageListener(message -> {}));
+        send(queue, "a");
+        assertTrue(outcome.get());
+        consumer.setMessageListener(message -> {});
     }
 
     @Test

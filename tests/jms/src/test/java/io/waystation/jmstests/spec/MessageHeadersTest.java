@@ -9,10 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 
 import javax.jms.DeliveryMode;
 import javax.jms.Message;
@@ -67,6 +72,52 @@ class MessageHeadersTest extends SpecFixture {
         Message message = session.createMessage();
         message.setJMSCorrelationIDAsBytes(id);
         assertArrayEquals(id, roundTrip(message).getJMSCorrelationIDAsBytes());
+    }
+
+    @Test
+    void aForeignMessageKeepsABinaryCorrelationId() throws Exception {
+        byte[] id = {0, -1, -128, 65};
+        Message content = session.createMessage();
+        content.setJMSCorrelationIDAsBytes(id);
+        Message foreign = foreign(content, "getJMSCorrelationID", () -> null);
+        assertArrayEquals(id, roundTrip(foreign).getJMSCorrelationIDAsBytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"setJMSDeliveryTime", "getJMSCorrelationIDAsBytes"})
+    void aForeignMessageNeedNotSupportEveryHeader(String method) throws Exception {
+        referenceDiffers("requires the binary correlation ID");
+        Message foreign =
+                foreign(
+                        session.createMessage(),
+                        method,
+                        () -> {
+                            throw new UnsupportedOperationException(method);
+                        });
+        foreign.setJMSType("order");
+        assertEquals("order", roundTrip(foreign).getJMSType());
+    }
+
+    /** Returns another provider's message, which differs from the content in one method. */
+    private static Message foreign(Message content, String methodName, Callable<?> replacement) {
+        InvocationHandler handler =
+                (proxy, method, arguments) ->
+                        method.getName().equals(methodName)
+                                ? replacement.call()
+                                : method.invoke(content, arguments);
+        return (Message)
+                Proxy.newProxyInstance(
+                        Message.class.getClassLoader(), new Class<?>[] {Message.class}, handler);
+    }
+
+    @Test
+    void clearingPropertiesKeepsTheDeliveryCount() throws Exception {
+        Message sent = session.createMessage();
+        sent.setIntProperty("x", 1);
+        Message received = roundTrip(sent);
+        received.clearProperties();
+        assertFalse(received.propertyExists("x"));
+        assertEquals(1, deliveryCount(received));
     }
 
     @Test

@@ -70,6 +70,14 @@ class QueueTest extends SpecFixture {
     }
 
     @Test
+    void anUnreadEnumerationOfAnEmptyQueueSeesLaterMessages() throws Exception {
+        Enumeration<?> messages = session.createBrowser(queue).getEnumeration();
+        send(queue, "a");
+        assertEquals("a", text((Message) messages.nextElement()));
+        assertFalse(messages.hasMoreElements());
+    }
+
+    @Test
     void aGroupStaysWithOneConsumer() throws Exception {
         for (String text : numbers(0, 3)) {
             Message message = session.createTextMessage(text);
