@@ -45,7 +45,7 @@ final class HttpListener {
     private @Nullable Thread starter;
     private @Nullable ConsoleServer server;
     private boolean isStarting;
-    private boolean isClosed;
+    private volatile boolean isClosed;
 
     /**
      * @throws IllegalStateException with a message for the operator
@@ -123,7 +123,10 @@ final class HttpListener {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            LOG.error("Failed to start the web server", e);
+            // A stop closes the port and the services under a slow start.
+            if (!isClosed) {
+                LOG.error("Failed to start the web server", e);
+            }
             closePort();
         }
     }

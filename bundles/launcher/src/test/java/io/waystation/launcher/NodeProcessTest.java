@@ -293,6 +293,8 @@ class NodeProcessTest {
         assertTrue(
                 run.err().contains("sample.Role failed to start: the sample's disk is full"),
                 run::err);
+        assertEquals(1, run.err().lines().count(), run::err);
+        assertTrue(run.log().contains("at sample.Role."), run::log);
         assertEquals("", run.out());
     }
 

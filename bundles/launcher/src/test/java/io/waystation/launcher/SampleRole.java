@@ -29,7 +29,7 @@ final class SampleRole {
             <?xml version="1.0" encoding="UTF-8"?>
             <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="sample.Role" immediate="true"
                 configuration-policy="require" configuration-pid="io.waystation.node io.waystation.nameserver"
-                activate="start" deactivate="stop">
+                activate="activate" deactivate="stop">
               <implementation class="sample.Role"/>
             </scr:component>
             """;
@@ -46,7 +46,7 @@ final class SampleRole {
             public final class Role {
                 private ServerSocket socket;
                 private String id;
-                public void start(BundleContext context, Map<String, Object> settings) throws Exception {
+                public void activate(BundleContext context, Map<String, Object> settings) throws Exception {
                     id = (String) settings.get("node.id");
                     if (id.equals("fails")) {
                         throw new IllegalStateException("the sample's disk is full");

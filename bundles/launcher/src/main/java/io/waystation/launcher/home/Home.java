@@ -71,7 +71,7 @@ public record Home(Path root) {
                     data(),
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rwx------")));
-            for (Path written : List.of(data(), log())) {
+            for (Path written : Stream.of(data(), log(), groups()).filter(Files::exists).toList()) {
                 written.getFileSystem().provider().checkAccess(written, AccessMode.WRITE);
             }
             if (Files.isSameFile(root, installation.root())) {

@@ -21,6 +21,14 @@ public final class Logging {
     /** Where the log goes; used by {@code etc/logback.xml}. */
     static final String FOLDER_PROPERTY = "waystation.log";
 
+    /** Libraries that start in the background, and so may still be starting when the node stops. */
+    private static final List<String> BACKGROUND_LIBRARIES =
+            List.of(
+                    "org.atmosphere",
+                    "com.vaadin",
+                    "org.eclipse.jetty",
+                    "org.apache.felix.fileinstall");
+
     private Logging() {}
 
     public static void configure(Home home) {
@@ -49,6 +57,15 @@ public final class Logging {
         ((LoggerContext) LoggerFactory.getILoggerFactory())
                 .getLogger(Logger.ROOT_LOGGER_NAME)
                 .setLevel(Level.OFF);
+    }
+
+    /**
+     * Silences the libraries that report an interrupted start as an error. Atmosphere, for example,
+     * cannot register its shutdown hook once the JVM is exiting.
+     */
+    public static void beginShutdown() {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        BACKGROUND_LIBRARIES.forEach(name -> context.getLogger(name).setLevel(Level.OFF));
     }
 
     /** Writes out what is still held back; nothing can be logged afterwards. */

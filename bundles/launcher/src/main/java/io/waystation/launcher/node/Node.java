@@ -276,6 +276,7 @@ public final class Node {
         }
         stopped = true;
         try {
+            Logging.beginShutdown();
             LOG.info("Stopping");
             tell(state.with(NodeState.Phase.STOPPING, state.roles()));
             Container made = container;

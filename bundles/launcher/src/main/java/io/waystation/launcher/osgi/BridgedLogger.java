@@ -14,6 +14,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 
 /**
  * An OSGi logger over an slf4j one. A proxy, because that interface is one method name for each
@@ -21,18 +23,24 @@ import java.util.Locale;
  */
 final class BridgedLogger implements InvocationHandler {
 
-    private final org.slf4j.Logger target;
+    /** What Declarative Services logs when a component's constructor or activate method throws. */
+    private static final Pattern ACTIVATION_FAILURE =
+            Pattern.compile("Error during instantiation|The activate method has thrown");
 
-    private BridgedLogger(org.slf4j.Logger target) {
+    private final org.slf4j.Logger target;
+    private final BooleanSupplier isStarting;
+
+    private BridgedLogger(org.slf4j.Logger target, BooleanSupplier isStarting) {
         this.target = target;
+        this.isStarting = isStarting;
     }
 
-    static <L extends Logger> L of(String name, Class<L> type) {
+    static <L extends Logger> L of(String name, Class<L> type, BooleanSupplier isStarting) {
         return type.cast(
                 Proxy.newProxyInstance(
                         type.getClassLoader(),
                         new Class<?>[] {type},
-                        new BridgedLogger(LoggerFactory.getLogger(name))));
+                        new BridgedLogger(LoggerFactory.getLogger(name), isStarting)));
     }
 
     @Override
@@ -55,6 +63,10 @@ final class BridgedLogger implements InvocationHandler {
         }
         if (arguments[0] instanceof LoggerConsumer<?> consumer) {
             accept(consumer, (Logger) proxy);
+        } else if (ACTIVATION_FAILURE.matcher(String.valueOf(arguments[0])).find()
+                && isStarting.getAsBoolean()) {
+            // The launcher reports the cause in one line; the stack trace is for the log file only.
+            log(target.atInfo(), arguments);
         } else {
             log(target.atLevel(level), arguments);
         }

@@ -8,6 +8,7 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.service.log.LogService;
 import org.osgi.service.log.Logger;
 import org.osgi.service.log.LoggerFactory;
@@ -34,7 +35,7 @@ final class LogBridge implements BundleActivator, ServiceFactory<LogService> {
 
     @Override
     public LogService getService(Bundle bundle, ServiceRegistration<LogService> registration) {
-        return new BundleLog(bundle);
+        return new BundleLog(bundle, registration.getReference().getBundle());
     }
 
     @Override
@@ -44,7 +45,7 @@ final class LogBridge implements BundleActivator, ServiceFactory<LogService> {
     }
 
     /** The log service as one bundle sees it. */
-    private record BundleLog(Bundle owner) implements LogService {
+    private record BundleLog(Bundle owner, Bundle framework) implements LogService {
 
         @Override
         @Deprecated
@@ -106,7 +107,11 @@ final class LogBridge implements BundleActivator, ServiceFactory<LogService> {
 
         @Override
         public <L extends Logger> L getLogger(Bundle bundle, String name, Class<L> type) {
-            return BridgedLogger.of(nameOf(bundle), type);
+            return BridgedLogger.of(nameOf(bundle), type, this::isStarting);
+        }
+
+        private boolean isStarting() {
+            return framework.adapt(FrameworkStartLevel.class).getStartLevel() <= StartLevels.ROLES;
         }
 
         private static String nameOf(Bundle bundle) {
