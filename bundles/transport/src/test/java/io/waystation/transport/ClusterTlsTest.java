@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,6 +70,24 @@ class ClusterTlsTest {
 
         n2.tls().admin().setMode(DISABLED);
         await("n1 disables", () -> !n1.tls().isEnabled());
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theAuthorityOfTheNodeThatEnablesTlsIsUsed(boolean isEnabledOnFounder) {
+        Node n2 = nodes.start("n2", DISABLED);
+        Node founder = nodes.start("n1", DISABLED);
+        founder.tls().admin().createAuthority();
+        X509Certificate exported = Pem.certificates(founder.status().trustPem()).getFirst();
+        founder.tls().admin().createAuthority();
+        assertFalse(founder.tls().isEnabled());
+
+        (isEnabledOnFounder ? founder : n2).tls().admin().setMode(ENFORCING);
+
+        await("both enforce", () -> founder.tls().isEnforced() && n2.tls().isEnforced());
+        assertEquals(founder.authority(), n2.authority());
+        assertEquals(isEnabledOnFounder, exported.equals(n2.authority()));
     }
 
     @Test

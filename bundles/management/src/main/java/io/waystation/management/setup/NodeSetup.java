@@ -103,8 +103,9 @@ public final class NodeSetup {
     }
 
     /**
-     * Writes the settings; they hold from the next start on. With some with which the node does not
-     * start it starts as before, and {@link #refusal} says why.
+     * Creates the cluster CA unless the node joins a cluster, and writes the settings for the next
+     * start. If that start fails, the node uses its previous settings and {@link #refusal} says
+     * why.
      *
      * @throws ManagementException INVALID when it cannot be; nothing is changed then
      */
@@ -113,6 +114,9 @@ public final class NodeSetup {
                 SET_UP_NODE,
                 new Change(wanted.name(), self.id(), String.join(", ", preview(wanted).keySet())),
                 () -> {
+                    if (isAlone() && wanted.invitation().isEmpty()) {
+                        tls.admin().createAuthority();
+                    }
                     Map<String, String> after = settings.change(changes(wanted));
                     if (!wanted.invitation().isEmpty()) {
                         FormerStandaloneGroup.note(data, new NodePlan(after).of("broker.group"));

@@ -13,6 +13,12 @@ public interface TlsAdmin {
     /** Returns the current status without blocking. */
     TlsStatus status();
 
+    /**
+     * Creates the cluster CA without enabling TLS, so that clients can trust it in advance. Does
+     * nothing if this node has a CA, or before an upgrade is finalized.
+     */
+    void createAuthority();
+
     /** Sets the cluster's mode, and creates the cluster CA if it is needed. Idempotent. */
     void setMode(TlsPolicy mode);
 

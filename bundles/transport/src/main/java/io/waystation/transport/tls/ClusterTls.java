@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** Validates an operator's changes and describes the result. */
 record ClusterTls(
@@ -66,6 +67,13 @@ record ClusterTls(
         reports.keySet().removeIf(node -> !exchange.isConnected(node));
         reports.put(transport.self(), service.ownReport());
         return reports;
+    }
+
+    @Override
+    public void createAuthority() {
+        if (features.isEnabled(FeatureLevel.V2)) {
+            service.change(UnaryOperator.identity());
+        }
     }
 
     @Override

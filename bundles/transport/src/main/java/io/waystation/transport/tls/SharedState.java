@@ -27,7 +27,7 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
      * The cluster CA.
      *
      * @param lineage identifies the CA and all of its successors
-     * @param clusteredMs when the lineage was first used in a cluster; 0 on a standalone node
+     * @param clusteredMs when the lineage was first used in a cluster; 0 until then
      * @param isShared whether a second node has had this lineage
      * @param revision orders changes within the lineage
      */
@@ -41,6 +41,7 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
         /** A new or wiped node creates a CA before it meets the others, and must give it up. */
         private static final Comparator<Authority> SENIORITY =
                 Comparator.comparing(Authority::isShared)
+                        .thenComparing(each -> each.clusteredMs > 0)
                         .thenComparingLong(each -> -each.clusteredMs)
                         .thenComparing(Authority::lineage);
 

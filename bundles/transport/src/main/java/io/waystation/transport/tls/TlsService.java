@@ -122,7 +122,8 @@ public final class TlsService implements NodeTls, AutoCloseable {
         boolean isEnabled = mode != TlsPolicy.DISABLED;
         SharedState state =
                 wanted == null && isEnabled ? SharedState.initial(createAuthority()) : wanted;
-        if (state != null && !setup.isStandalone()) {
+        // A CA from set-up gains seniority only when it is used.
+        if (state != null && !setup.isStandalone() && (isEnabled || state.modeRevision() > 0)) {
             state = state.clustered(clock.millis());
         }
         TlsIdentity identity = configured.get().identity();
