@@ -12,7 +12,9 @@ import java.util.zip.CRC32C;
  * of all but itself (4), number of the receiver's end of the channel (4), message. Big-endian.
  */
 final class Frames {
-    static final int MESSAGE_BYTES_MAX = 16 << 20;
+    /** The largest record, with room for headers and for the smaller records sent with it. */
+    static final int MESSAGE_BYTES_MAX = 17 << 20;
+
     static final int LENGTH_BYTES = 4;
     static final int HEAD_BYTES = 12;
 

@@ -15,7 +15,8 @@ public interface NodeChannel extends AutoCloseable {
      * which {@link ChannelListener#disconnected} reports at both ends. Connections are
      * re-established automatically.
      *
-     * @param message copied before this returns; up to 16 MiB
+     * @param message copied before this returns; up to 17 MiB, or 16 MiB to a node of the first
+     *     release
      * @return false if there is no connection or the channel's send buffer is full
      */
     boolean send(NodeId to, ByteBuffer message);

@@ -1,20 +1,31 @@
 package io.waystation.simulation.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.replication.masterslave.SyncStrategy;
+import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.log.MessageLimits;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.message.BatchBody;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A message of the highest configurable size passes every layer that copies the log. */
 final class LargeMessageTest {
+
+    private static final int BATCH_MESSAGES = 16_384;
 
     @TempDir Path directory;
 
@@ -27,6 +38,35 @@ final class LargeMessageTest {
     @Tag("full")
     void survivesUnderRaft() throws Exception {
         survives("raft", "sync");
+    }
+
+    @Test
+    @Tag("full")
+    void replicatesTheLargestBatchOfTheFirstRelease() throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new);
+                RawClient client =
+                        new RawClient(brokers.broker(brokers.awaitSettled()).endpoint())) {
+            String topic = "T".repeat(127);
+            assertEquals(
+                    ResponseCode.MESSAGE_ILLEGAL, client.send(topic, batch(78), "", true).code());
+            assertEquals(ResponseCode.SUCCESS, client.send(topic, batch(77), "", true).code());
+            brokers.awaitEqual();
+            assertEquals(1, client.pull(topic, BATCH_MESSAGES - 1).size());
+        }
+    }
+
+    /** Less than 4 MiB as sent. With bodies of 77 bytes, keys and topic expand it to 16 MiB. */
+    private static byte[] batch(int bodyBytes) {
+        String keys =
+                IntStream.range('0', '0' + MessageEntry.KEYS_MAX)
+                        .mapToObj(Character::toString)
+                        .collect(Collectors.joining(" "));
+        ByteBuffer properties = StandardCharsets.UTF_8.encode("KEYS\1" + keys + "\2");
+        ByteBuffer batch = ByteBuffer.allocate(MessageLimits.BODY_BYTES_DEFAULT);
+        for (int i = 0; i < BATCH_MESSAGES; i++) {
+            BatchBody.append(batch, 0, ByteBuffer.allocate(bodyBytes), properties);
+        }
+        return Arrays.copyOf(batch.array(), batch.position());
     }
 
     private void survives(String primary, String mirror) throws Exception {
