@@ -237,8 +237,7 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
         @Override
         public void agreed(
                 Channel channel, NodeId peer, FeatureLevel supported, boolean requiredTls) {
-            Runnable onClose = peerLevels.connected(peer, supported);
-            channel.closeFuture().addListener(closed -> onClose.run());
+
             strangers.remove(channel);
             Link link =
                     new Link(
@@ -256,6 +255,15 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
                                     Frames.LENGTH_BYTES),
                             link);
             switchboard.add(link);
+            Runnable onClose = peerLevels.connected(peer, supported, () -> disconnect(channel));
+            channel.closeFuture().addListener(closed -> onClose.run());
+        }
+
+        private void disconnect(Channel channel) {
+            ChannelFuture closed = channel.close();
+            if (!loop.inEventLoop()) {
+                closed.awaitUninterruptibly(silenceMsMax);
+            }
         }
 
         @Override

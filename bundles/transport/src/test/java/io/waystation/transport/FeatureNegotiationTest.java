@@ -1,6 +1,7 @@
 package io.waystation.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -72,6 +73,7 @@ final class FeatureNegotiationTest {
         NodeFeatures node = open("n1", true);
         fails("waystation cluster finalize-upgrade", () -> node.require(FeatureLevel.V2, "This"));
         node.finalizeUpgrade(Set.of());
+        assertTrue(open("n1", true).isUpgradedFromFirstRelease());
         assertEquals(FeatureLevel.LATEST, open("n1", true).level());
     }
 
@@ -83,6 +85,7 @@ final class FeatureNegotiationTest {
         fails("has not joined", () -> second.require(FeatureLevel.V2, "This"));
         start("n1", ALL);
         ClusterId id = awaitOneId();
+        assertFalse(second.isUpgradedFromFirstRelease());
         stopAll();
         assertEquals(Optional.of(id), open("n2", false).clusterId());
     }
@@ -143,6 +146,7 @@ final class FeatureNegotiationTest {
         awaitReachable(member, 2);
         member.finalizeUpgrade(Set.of());
         awaitOneId();
+        assertTrue(nodes.values().stream().allMatch(NodeFeatures::isUpgradedFromFirstRelease));
     }
 
     @Test
@@ -180,6 +184,34 @@ final class FeatureNegotiationTest {
             assertTrue(peer.isClosed());
             assertEquals(1, log.with("(node n1) runs an older release").size());
         }
+    }
+
+    @Test
+    void anOldPeerIsDisconnectedWhenTheNodeJoinsANewCluster() throws IOException {
+        start("n0", "n0");
+        stopAll();
+        NodeFeatures joining = start("n2", "n0,n1,n2");
+        try (RawPeer peer = connectAsFirstRelease()) {
+            peer.send(Handshake.AGREED);
+            awaitReachable(joining, 2);
+            start("n0", "n0,n2");
+            awaitOneId();
+            assertEquals(
+                    List.of("n0", "n2"),
+                    joining.status(Set.of()).nodes().stream()
+                            .filter(UpgradeStatus.NodeLevels::reachable)
+                            .map(UpgradeStatus.NodeLevels::node)
+                            .toList());
+            assertTrue(peer.isClosed());
+        }
+    }
+
+    @Test
+    void restoredNodeRefusesOldPeers() throws IOException {
+        Files.createDirectories(homes.resolve("n2/groups/g1"));
+        Files.createFile(homes.resolve("n2/new-node"));
+        assertEquals(FeatureLevel.V2, open("n2", false).peers().required());
+        assertEquals(FeatureLevel.V2, open("n2", false).peers().required());
     }
 
     @Test

@@ -37,6 +37,14 @@ public interface ClusterFeatures {
      */
     Optional<ClusterId> clusterId();
 
+    /**
+     * Returns whether the first release created this cluster or standalone node. Reliable from
+     * level 2 on.
+     */
+    default boolean isUpgradedFromFirstRelease() {
+        return false;
+    }
+
     /** Returns whether the formats of a level may be written and sent. */
     default boolean isEnabled(FeatureLevel required) {
         return level().isAtLeast(required);

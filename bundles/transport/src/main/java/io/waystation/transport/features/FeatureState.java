@@ -11,9 +11,13 @@ import java.util.Optional;
  *
  * @param level the active level; while {@link Stage#JOINING}, the level that the node proposes
  * @param id the cluster id; below active level 2, the id that the node proposes
- * @param createdMs when the id was generated, in milliseconds since the epoch
+ * @param createdMs when the id was generated, in milliseconds since the epoch, or {@link
+ *     #FIRST_RELEASE_MS}
  */
 record FeatureState(Stage stage, FeatureLevel level, ClusterId id, long createdMs) {
+
+    /** The creation time of a cluster of the first release, which recorded none. */
+    static final long FIRST_RELEASE_MS = 0;
 
     /** The oldest proposal wins, so a standalone node that grows into a cluster keeps its id. */
     static final Comparator<FeatureState> OLDEST_FIRST =

@@ -74,7 +74,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         StandaloneLogs logs = new StandaloneLogs(data);
         boolean joinsWithNewerLevel =
                 first.stage() == Stage.JOINING && first.level().isAtLeast(FeatureLevel.V2);
-        if (joinsWithNewerLevel && loaded.stage() == Stage.STANDALONE) {
+        // The logs of a node without a state were restored, possibly from a level 2 backup.
+        if (joinsWithNewerLevel && (loaded.stage() == Stage.STANDALONE || stored.isEmpty())) {
             logs.record();
         }
         newerLogs = joinsWithNewerLevel ? logs.remaining() : List.of();
@@ -97,7 +98,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         long nowMs = environment.clock().wallMs();
         return file.isNewNode()
                 ? new FeatureState(Stage.JOINING, FeatureLevel.LATEST, id, nowMs)
-                : new FeatureState(Stage.MEMBER, FeatureLevel.V1, id, nowMs);
+                : new FeatureState(
+                        Stage.MEMBER, FeatureLevel.V1, id, FeatureState.FIRST_RELEASE_MS);
     }
 
     /** Returns the object in which the transport records its handshakes. */
@@ -119,6 +121,11 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     @Override
     public Optional<ClusterId> clusterId() {
         return state.clusterId();
+    }
+
+    @Override
+    public boolean isUpgradedFromFirstRelease() {
+        return state.createdMs() == FeatureState.FIRST_RELEASE_MS;
     }
 
     @Override
@@ -231,6 +238,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
 
     private synchronized void moveTo(FeatureState next) {
         file.write(next);
+        peers.raiseTo(next.activeLevel());
         state = next;
         logState();
         announce();

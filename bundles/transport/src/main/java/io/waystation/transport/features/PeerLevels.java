@@ -13,9 +13,10 @@ public final class PeerLevels {
 
     private final Map<NodeId, Connection> connections = new ConcurrentHashMap<>();
     private final Supplier<FeatureLevel> required;
+    private volatile FeatureLevel minimum = FeatureLevel.V1;
 
-    /** The token tells a peer's current connection from the one that it replaced. */
-    private record Connection(FeatureLevel supported, Object token) {}
+    /** The action's identity tells a peer's current connection from the one that it replaced. */
+    private record Connection(FeatureLevel supported, Runnable close) {}
 
     /**
      * @param required supplies the level that peers must support
@@ -26,17 +27,31 @@ public final class PeerLevels {
 
     /** Returns the level that a peer must support to connect. */
     public FeatureLevel required() {
-        return required.get();
+        FeatureLevel level = required.get();
+        return level.isAtLeast(minimum) ? level : minimum;
+    }
+
+    /** Disconnects and refuses peers below a level. Call it before that level is used. */
+    void raiseTo(FeatureLevel level) {
+        minimum = level;
+        connections.values().stream()
+                .filter(connection -> !connection.supported().isAtLeast(level))
+                .forEach(connection -> connection.close().run());
     }
 
     /**
      * Records the highest level that a connected peer supports.
      *
+     * @param close closes the connection; blocks until it is closed, except on the I/O thread
      * @return the action to run when the connection closes
      */
-    public Runnable connected(NodeId peer, FeatureLevel supported) {
-        Connection connection = new Connection(supported, new Object());
+    public Runnable connected(NodeId peer, FeatureLevel supported, Runnable close) {
+        Connection connection = new Connection(supported, close);
         connections.put(peer, connection);
+        if (!supported.isAtLeast(required())) {
+            // The level rose during the handshake.
+            close.run();
+        }
         return () -> connections.remove(peer, connection);
     }
 
