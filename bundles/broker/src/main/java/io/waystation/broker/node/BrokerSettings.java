@@ -75,5 +75,5 @@ public @interface BrokerSettings {
 
     long dr_startupWaitMs();
 
-    boolean broker_vipChannel();
+    String broker_vipChannel();
 }

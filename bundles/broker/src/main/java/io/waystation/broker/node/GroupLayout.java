@@ -136,10 +136,8 @@ final class GroupLayout {
 
         @Override
         public List<GroupName> clusterGroups() {
-            boolean hasController =
-                    settings.cluster_nodes().length > 0 && settings.broker_groups().length > 0;
             // At level 1 the first group only tells JMS clients that the upgrade is not finalized.
-            if (!hasController || !features.isEnabled(FeatureLevel.V2)) {
+            if (!hasController() || !features.isEnabled(FeatureLevel.V2)) {
                 return groups();
             }
             Topology current = topology.current();
@@ -166,7 +164,29 @@ final class GroupLayout {
         @Override
         public boolean servesVipChannel() {
             // Until the upgrade is finalized, the ports of other nodes on this host are unknown.
-            return settings.broker_vipChannel() && features.isEnabled(FeatureLevel.V2);
+            if (!features.isEnabled(FeatureLevel.V2)) {
+                return false;
+            }
+            // An upgraded installation was laid out without this port. Another one on the same
+            // host may use it, and may start later.
+            return settings.broker_vipChannel().equals("auto")
+                    ? !features.isUpgradedFromFirstRelease() && haveAllNodesRegistered()
+                    : Boolean.parseBoolean(settings.broker_vipChannel());
+        }
+
+        private boolean haveAllNodesRegistered() {
+            Topology current = topology.current();
+            return !hasController()
+                    || Stream.of(settings.cluster_nodes())
+                            .map(entry -> new NodeId(entry.split("@", 2)[0]))
+                            .allMatch(
+                                    node ->
+                                            current.nodes().containsKey(node)
+                                                    || current.removedNodes().contains(node));
+        }
+
+        private boolean hasController() {
+            return settings.cluster_nodes().length > 0 && settings.broker_groups().length > 0;
         }
 
         @Override

@@ -1,7 +1,7 @@
 package io.waystation.spi.settings.catalog;
 
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.ValueType.Flag;
+import io.waystation.spi.settings.ValueType.Choice;
 import io.waystation.spi.settings.ValueType.Groups;
 import io.waystation.spi.settings.ValueType.Name;
 import io.waystation.spi.settings.ValueType.Port;
@@ -29,11 +29,12 @@ final class BrokerGroupSettings {
                                     + " broker.group."),
                     Setting.node(
                             "broker.vipChannel",
-                            new Flag(),
-                            true,
+                            new Choice(List.of("auto", "true", "false")),
+                            "auto",
                             "Whether each broker group also listens two ports below its own, where"
                                 + " RocketMQ's dashboard and clients up to 4.4 connect by default."
-                                + " A port that is in use is skipped."),
+                                + " A port that is in use is skipped. With auto, it is enabled"
+                                + " unless the installation was upgraded from the first release."),
                     Setting.node(
                             "broker.port",
                             new Port(),
