@@ -25,6 +25,11 @@ public record DiskUsage(long total, long usable) {
         return Math.min(total / RESERVE_DIVISOR, RESERVE_BYTES_MAX);
     }
 
+    /** Returns the disk with the higher percentage in use; this one if they are equal. */
+    public DiskUsage fuller(DiskUsage other) {
+        return other.percent() > percent() ? other : this;
+    }
+
     int percent() {
         return (int) Math.round(100.0 * (total - usable) / total);
     }

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
  *                 16 orderly, 32 notifies changes), int32 retry queues, retries max, consume
  *                 timeout, system flag, text name
  * CONSUMER_OFFSETS  once or more: text group, int32 n, n times int64 queue, int64 offset (-1 none)
+ * OFFSET_RESET    text group, then once or more: int64 queue, int64 offset (-1 adopted)
  * QUEUE_LOCK      text group, text owner (empty: nobody), int32 n, n times int64 queue
  * TRIM            int64 position
  * STRATEGY        int64 era that ends, int8 whether the next elects itself, text name of the next

@@ -1,6 +1,5 @@
 package io.waystation.broker.group;
 
-import io.waystation.broker.group.Refusal.Reason;
 import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.broker.group.retention.TrimHolds;
 import io.waystation.broker.group.site.SiteGate;
@@ -8,7 +7,6 @@ import io.waystation.broker.group.site.SiteState;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
@@ -20,8 +18,6 @@ import io.waystation.spi.store.GroupStore;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -32,12 +28,6 @@ import java.util.function.Consumer;
  * <p>Owns neither store nor executor: whoever made them closes them after {@link #stop}.
  */
 public final class GroupEngine {
-    private static final long TICK_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final int TICKS_PER_RETENTION = 10;
-
-    /** Of sends that were taken and are not written yet. */
-    private static final long WAITING_BYTES_MAX = 64L << 20;
-
     private final GroupSetup setup;
     private final GroupStore store;
     private final SerialExecutor executor;
@@ -59,8 +49,8 @@ public final class GroupEngine {
     private final RetentionWriter retention;
     private final PendingWriter pending;
     private final Participation participation;
-    private final AtomicLong waitingBytes = new AtomicLong();
-    private int ticks;
+    private final CommandQueue commands;
+    private final ResetLog resets;
 
     /**
      * Reads the state from the store; blocks for that.
@@ -104,10 +94,12 @@ public final class GroupEngine {
                         openOffsets,
                         participation::fail,
                         this::isDiskFull);
+        commands = new CommandQueue(executor, participation, site, pipeline);
         applier = new Applier(store, state, site.state());
         arrivals = new Arrivals(this::arrived);
         StateLimits limits = new StateLimits(state, participation.alarms().ofMaster());
-        offsets = new OffsetWriter(overlay, pipeline, openOffsets, limits, executor, this::post);
+        offsets = new OffsetWriter(overlay, pipeline, openOffsets, limits, executor, commands);
+        resets = new ResetLog(store, pipeline, offsets, environment, commands);
         topics =
                 new TopicWriter(
                         setup.topics(), overlay, pipeline, offsets, limits, events::mayMake);
@@ -130,7 +122,7 @@ public final class GroupEngine {
                         sends,
                         executor,
                         new PopReader.Surroundings(
-                                clock, environment.random(), this::post, events::onPopExpired));
+                                clock, environment.random(), commands, events::onPopExpired));
         retention =
                 new RetentionWriter(
                         new RetentionWriter.Parts(state, waiting, store, pipeline, disk, events),
@@ -144,8 +136,10 @@ public final class GroupEngine {
                         retention.clockGuard(),
                         executor,
                         clock,
-                        this::post);
-        executor.schedule(TICK_NS, this::tick);
+                        commands);
+        PeriodicTasks.Parts periodic =
+                new PeriodicTasks.Parts(site, pops, disk, retention, pending);
+        new PeriodicTasks(executor, participation, commands, periodic).start();
     }
 
     // --- the strategy
@@ -186,22 +180,7 @@ public final class GroupEngine {
 
     /** Stores messages. */
     public void send(SendCommand command) {
-        long bytes = command.bytes();
-        if (waitingBytes.addAndGet(bytes) > WAITING_BYTES_MAX) {
-            waitingBytes.addAndGet(-bytes);
-            command.refused(busy());
-            return;
-        }
-        boolean isTaken =
-                executor.execute(
-                        () -> {
-                            waitingBytes.addAndGet(-bytes);
-                            run(() -> sends.send(command), command::refused);
-                        });
-        if (!isTaken) {
-            waitingBytes.addAndGet(-bytes);
-            command.refused(busy());
-        }
+        commands.send(command, sends);
     }
 
     /**
@@ -212,7 +191,8 @@ public final class GroupEngine {
      */
     public void updateOffsets(
             String group, long[] queues, long[] toOffsets, Completion completion) {
-        post(() -> offsets.update(group, queues, toOffsets, completion), completion::refused);
+        commands.post(
+                () -> offsets.update(group, queues, toOffsets, completion), completion::refused);
     }
 
     /**
@@ -225,41 +205,47 @@ public final class GroupEngine {
 
     /** Makes or changes a topic; the number in the settings is ignored. */
     public void putTopic(TopicSettings settings, Reply<TopicSettings> reply) {
-        post(() -> topics.put(settings, reply), reply::refused);
+        commands.post(() -> topics.put(settings, reply), reply::refused);
     }
 
     /** Deletes a topic, if it is there; its messages can no longer be read. */
     public void deleteTopic(String name, Completion completion) {
-        post(() -> topics.delete(name, completion), completion::refused);
+        commands.post(() -> topics.delete(name, completion), completion::refused);
     }
 
     /** Makes or changes a consumer group, and makes its retry topic. */
     public void putGroup(ConsumerGroupSettings settings, Completion completion) {
-        post(() -> topics.put(settings, completion), completion::refused);
+        commands.post(() -> topics.put(settings, completion), completion::refused);
     }
 
     /** Makes a consumer group and its retry topic unless they are there. */
     public void ensureGroup(String name, Completion completion) {
-        post(() -> topics.ensureGroup(name, completion), completion::refused);
+        commands.post(() -> topics.ensureGroup(name, completion), completion::refused);
     }
 
     /** Deletes a consumer group, if it is there. */
     public void deleteGroup(String name, boolean forgetsOffsets, Completion completion) {
-        post(() -> topics.deleteGroup(name, forgetsOffsets, completion), completion::refused);
+        commands.post(
+                () -> topics.deleteGroup(name, forgetsOffsets, completion), completion::refused);
     }
 
     /** Locks queues for a client of a consumer group, or renews; gives those that it holds. */
     public void lock(String group, String client, long[] queues, Reply<long[]> reply) {
-        post(() -> locks.lock(group, client, queues, reply), reply::refused);
+        commands.post(() -> locks.lock(group, client, queues, reply), reply::refused);
     }
 
     public void unlock(String group, String client, long[] queues, Completion completion) {
-        post(() -> locks.unlock(group, client, queues, completion), completion::refused);
+        commands.post(() -> locks.unlock(group, client, queues, completion), completion::refused);
     }
 
     /** Returns the JMS service's access to the log. */
     public JmsLog jmsLog() {
-        return new JmsLog(store, pipeline, disk, sends, this::post);
+        return new JmsLog(store, pipeline, disk, sends, commands);
+    }
+
+    /** Returns the offset resets that survive a failover. */
+    public ResetLog resets() {
+        return resets;
     }
 
     /** Consumption by POP. */
@@ -269,12 +255,12 @@ public final class GroupEngine {
 
     /** Lets everything before a position go. */
     public void trim(long position, Completion completion) {
-        post(() -> retention.trim(position, completion), completion::refused);
+        commands.post(() -> retention.trim(position, completion), completion::refused);
     }
 
     /** Lets go at once what the rules of retention let go within seconds anyway. */
     public void trimExpired(Completion completion) {
-        post(
+        commands.post(
                 () -> {
                     retention.check();
                     pipeline.completeLater(completion);
@@ -289,7 +275,7 @@ public final class GroupEngine {
 
     /** Returns the retention commands for operators. */
     public RetentionControl retentionControl() {
-        return new RetentionControl(retention, this::post);
+        return new RetentionControl(retention, commands);
     }
 
     /** Returns the holds that limit how far the log is trimmed. */
@@ -299,7 +285,7 @@ public final class GroupEngine {
 
     /** Returns the controls of this replica's part in replication. */
     public ReplicaControl control() {
-        return new ReplicaControl(participation, executor, this::post);
+        return new ReplicaControl(participation, executor, commands);
     }
 
     /** Returns the gate that decides whether this site may write. */
@@ -333,12 +319,12 @@ public final class GroupEngine {
                 store.status().appliedPosition(),
                 store.log().bounds().endPosition(),
                 pipeline.uncommittedBatches(),
-                waitingBytes.get());
+                commands.waitingBytes());
     }
 
     /** As master, gives up to which position each replica that follows has told to hold the log. */
     public void followers(Reply<Map<NodeId, Long>> reply) {
-        post(() -> reply.done(participation.followers()), reply::refused);
+        commands.post(() -> reply.done(participation.followers()), reply::refused);
     }
 
     public GroupSetup setup() {
@@ -384,38 +370,6 @@ public final class GroupEngine {
 
     // --- on the executor
 
-    private void post(Runnable body, Consumer<Refusal> refused) {
-        if (!executor.execute(() -> run(body, refused))) {
-            refused.accept(busy());
-        }
-    }
-
-    private void run(Runnable body, Consumer<Refusal> refused) {
-        participation.look();
-        if (!participation.takesCommands()) {
-            refused.accept(participation.notMaster());
-            return;
-        }
-        if (site.isStandby()) {
-            refused.accept(new Refusal(Reason.NOT_MASTER, site.refusal()));
-            return;
-        }
-        try {
-            body.run();
-        } catch (WaystationException e) {
-            refused.accept(new Refusal(Reason.NOT_MASTER, String.valueOf(e.getMessage())));
-            if (e.category() == Category.FATAL) {
-                participation.fail(e);
-            }
-        } catch (RuntimeException e) {
-            Refusal refusal =
-                    new Refusal(Reason.INVALID, "the broker failed to execute the request: " + e);
-            refused.accept(refusal);
-            pipeline.abandon(refusal);
-            throw e;
-        }
-    }
-
     private void applyCommitted(long index) {
         try {
             while (!participation.isStopped() && !eras.isOver() && applier.appliedIndex() < index) {
@@ -447,31 +401,6 @@ public final class GroupEngine {
         pops.arrived(queue);
     }
 
-    private void tick() {
-        if (participation.isStopped()) {
-            return;
-        }
-        try {
-            runPeriodicTasks();
-        } finally {
-            // Timers and retention must outlive a task that fails.
-            executor.schedule(TICK_NS, this::tick);
-        }
-    }
-
-    private void runPeriodicTasks() {
-        participation.look();
-        site.update();
-        participation.obey();
-        pops.tick();
-        disk.look();
-        ticks++;
-        if (ticks % TICKS_PER_RETENTION == 0 || retention.isUrgent()) {
-            run(retention::check, refusal -> {});
-        }
-        pending.tick();
-    }
-
     private void fail(WaystationException cause) {
         participation.fail(cause);
     }
@@ -479,10 +408,6 @@ public final class GroupEngine {
     private boolean isDiskFull() {
         disk.look();
         return disk.isFull();
-    }
-
-    private static Refusal busy() {
-        return new Refusal(Reason.BUSY, "the broker is overloaded: retry later");
     }
 
     /** What comes of taking part, on the executor. */

@@ -32,7 +32,12 @@ final class GroupState {
 
     /** The known entry kinds above {@link EntryKind#HOLE}; all up to it are known. */
     private static final Set<Integer> LATER_KINDS =
-            Set.of(EntryKind.JMS_STATE, EntryKind.JMS_PAYLOAD, EntryKind.SITE, EntryKind.RETENTION);
+            Set.of(
+                    EntryKind.JMS_STATE,
+                    EntryKind.JMS_PAYLOAD,
+                    EntryKind.SITE,
+                    EntryKind.RETENTION,
+                    EntryKind.OFFSET_RESET);
 
     private final Map<String, TopicSettings> topics = new ConcurrentHashMap<>();
     private final Map<Integer, TopicSettings> topicsByNumber = new ConcurrentHashMap<>();
@@ -232,6 +237,7 @@ final class GroupState {
             case EntryKind.TOPIC -> applyTopic(entry.body(), changes);
             case EntryKind.CONSUMER_GROUP -> applyGroup(entry.body(), changes);
             case EntryKind.CONSUMER_OFFSETS -> applyOffsets(entry.body(), changes);
+            case EntryKind.OFFSET_RESET -> ResetLog.apply(entry.body(), changes);
             case EntryKind.QUEUE_LOCK -> applyLock(entry.body(), changes);
             case EntryKind.POP_DELIVERY,
                     EntryKind.POP_SETTLED,

@@ -27,6 +27,11 @@ public final class RetentionControl {
         posts.post(() -> writer.release(positionMax, completion), completion::refused);
     }
 
+    /** Sets the usage of the fullest disk among the in-sync slaves. */
+    public void reportSlaveDisk(DiskUsage usage) {
+        posts.post(() -> writer.slaveDisk(usage), refusal -> {});
+    }
+
     /** Confirms the clock, which ends a pause of age retention. Idempotent. */
     public void resume(Completion completion) {
         posts.post(() -> writer.resume(completion), completion::refused);

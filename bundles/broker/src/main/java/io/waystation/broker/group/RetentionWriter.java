@@ -54,6 +54,7 @@ final class RetentionWriter {
     private RetentionCheckpoint saved = new RetentionCheckpoint(0, 0, 0, 0);
     private volatile long unreadDeleted;
     private @Nullable String holder;
+    private DiskUsage slaveDisk = DiskUsage.UNLIMITED;
     private long nextDiskTrimNs;
     private long nextExpiryScanNs;
     private int writesInFlight;
@@ -104,8 +105,13 @@ final class RetentionWriter {
         return isUrgent;
     }
 
+    void slaveDisk(DiskUsage usage) {
+        slaveDisk = usage;
+    }
+
     /** Begins a mastership. */
     void start() {
+        slaveDisk = DiskUsage.UNLIMITED;
         long lastTimeMs = parts.state.lastTimeMs();
         long activeMs = lastTimeMs == 0 ? environment.clock().wallMs() : lastTimeMs;
         saved =
@@ -184,8 +190,11 @@ final class RetentionWriter {
     }
 
     private RetentionLimits limits() {
-        return new RetentionLimits(
-                rules.get(), store.finder(), parts.disk.look(), clockGuard.poll());
+        GroupSetup.Retention current = rules.get();
+        DiskUsage own = parts.disk.look();
+        // A slave's disk never causes unread messages to be deleted automatically.
+        DiskUsage disk = current.deletesUnreadForSpace() ? own : own.fuller(slaveDisk);
+        return new RetentionLimits(current, store.finder(), disk, clockGuard.poll());
     }
 
     private boolean isPaused(RetentionLimits limits) {

@@ -20,6 +20,9 @@ final class StateKeys {
     /** Then group, 0, int64 queue: int64 offset. */
     static final byte OFFSET = 'o';
 
+    /** Then group, 0, int64 queue: int64 offset of a reset that consumers have yet to adopt. */
+    static final byte RESET = 'x';
+
     /** Then group, 0, int64 queue: name of the client that holds the lock. */
     static final byte LOCK = 'l';
 

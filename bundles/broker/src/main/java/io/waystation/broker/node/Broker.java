@@ -1,9 +1,5 @@
 package io.waystation.broker.node;
 
-import io.waystation.broker.acl.AccessGate;
-import io.waystation.broker.acl.SeenClients;
-import io.waystation.broker.audit.AuditFilter;
-import io.waystation.broker.group.DiskUsage;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupEvents;
 import io.waystation.broker.group.GroupSetup;
@@ -18,23 +14,13 @@ import io.waystation.broker.limits.SetAside;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.ReaderPool;
-import io.waystation.broker.remoting.admin.ReplicationProcessor;
-import io.waystation.broker.remoting.consume.PopProcessor;
-import io.waystation.broker.remoting.consume.PopRedelivery;
-import io.waystation.broker.remoting.consume.PullProcessor;
 import io.waystation.broker.remoting.jms.JmsHome;
 import io.waystation.broker.remoting.jms.JmsProcessor;
-import io.waystation.broker.remoting.produce.SendForwarder;
-import io.waystation.broker.remoting.produce.SendProcessor;
-import io.waystation.broker.remoting.produce.TransactionProcessor;
-import io.waystation.broker.remoting.resend.SendDeduplicator;
-import io.waystation.broker.remoting.session.Sessions;
-import io.waystation.broker.remoting.session.ZoneRule;
+import io.waystation.broker.replica.ReplicaDisks;
 import io.waystation.broker.replica.RestoredStore;
 import io.waystation.broker.replica.StoreCopies;
 import io.waystation.broker.site.OpenReplica;
 import io.waystation.broker.stats.Traffic;
-import io.waystation.broker.stats.ZoneTraffic;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -55,9 +41,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -85,15 +68,7 @@ public final class Broker implements AutoCloseable {
     private final SerialExecutor timers;
     private final ReaderPool readers;
     private final GroupEngine engine;
-    private final Sessions sessions;
-    private final SendDeduplicator resends;
-    private final SendForwarder forwarder;
-    private final Traffic traffic;
-    private final SeenClients clients;
-    private final PullProcessor pulls;
-    private final PopProcessor pops;
-    private final PopRedelivery redelivery;
-    private final TransactionProcessor transactions;
+    private final ClientServices services;
     private final RoutePublisher routes;
     private final JmsService jms;
     private final JmsHome jmsHome;
@@ -138,34 +113,8 @@ public final class Broker implements AutoCloseable {
             engine = new GroupEngine(setup(storeHost), store, environment, executor, new Events());
             engine.site().fence().configure(node.site().of(options.group()));
             routes = new RoutePublisher(node.routes(), options, port.endpoint(), engine, clock);
-            ZoneRule zones =
-                    new ZoneRule(
-                            options.zone(), node.clientZones(), node.routes(), engine::isMaster);
-            sessions = new Sessions(engine, environment.clock(), zones);
-            traffic =
-                    new Traffic(environment.clock(), new ZoneTraffic(zones::zoneOf, engine.view()));
-            clients = new SeenClients(environment.clock());
-            BrokerContext context =
-                    new BrokerContext(
-                            options,
-                            engine,
-                            storeHost,
-                            environment.clock(),
-                            node.routes(),
-                            readers,
-                            traffic,
-                            clients,
-                            environment.features(),
-                            timers);
-            pulls = new PullProcessor(context, sessions);
-            pops = new PopProcessor(context, sessions);
-            redelivery = new PopRedelivery(context);
-            automaticTopics = new AutomaticTopics(context, executor);
-            transactions = new TransactionProcessor(context, sessions);
-            resends = new SendDeduplicator(engine, storeHost, clock);
-            forwarder =
-                    new SendForwarder(
-                            options, node.routes(), engine, clock, timers, node.newClient());
+            services = new ClientServices(options, node, engine, storeHost, readers, timers);
+            automaticTopics = new AutomaticTopics(services.context(), executor);
             jms =
                     new JmsService(
                             engine,
@@ -180,32 +129,7 @@ public final class Broker implements AutoCloseable {
                             jms::hasState,
                             executor);
             requests =
-                    new AuditFilter(
-                            context.group(),
-                            node.access(),
-                            new AccessGate(
-                                    node.access(),
-                                    clients,
-                                    new DrainFilter(
-                                            context,
-                                            new SiteFilter(
-                                                    engine.site().fence(),
-                                                    new BrokerRequests(
-                                                            context,
-                                                            sessions,
-                                                            new SendProcessor(
-                                                                    context, sessions, resends,
-                                                                    forwarder),
-                                                            pulls,
-                                                            pops,
-                                                            transactions,
-                                                            new ReplicationProcessor(
-                                                                    context, timers),
-                                                            new JmsProcessor(
-                                                                    jms,
-                                                                    jmsHome,
-                                                                    node.access(),
-                                                                    options.zone()))))));
+                    services.handler(new JmsProcessor(jms, jmsHome, node.access(), options.zone()));
             home =
                     options.replicas().isAlone()
                             ? null
@@ -337,9 +261,7 @@ public final class Broker implements AutoCloseable {
         if (home != null) {
             home.close();
         }
-        pulls.close();
-        pops.close();
-        forwarder.close();
+        services.close();
         timers.close();
         port.close();
         routes.close();
@@ -372,18 +294,7 @@ public final class Broker implements AutoCloseable {
                 options.topics(),
                 options.retention(),
                 options.pending(),
-                this::diskUsage);
-    }
-
-    private DiskUsage diskUsage() {
-        try {
-            FileStore disk = Files.getFileStore(options.folder());
-            return DiskUsage.of(
-                    disk.getTotalSpace(), disk.getUnallocatedSpace(), disk.getUsableSpace());
-        } catch (IOException e) {
-            // The store will say so itself when it can no longer write.
-            return DiskUsage.UNLIMITED;
-        }
+                () -> ReplicaDisks.usageOf(options.folder()));
     }
 
     private void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
@@ -400,16 +311,15 @@ public final class Broker implements AutoCloseable {
     }
 
     private void tickPulls() {
-        sessions.lookAtZones();
-        pulls.expire();
-        pops.expire();
+        services.expireRequests();
         timers.schedule(PULL_TICK_NS, this::tickPulls);
     }
 
     private void tickSlowly() {
-        sessions.expire();
-        traffic.tick();
-        clients.expire();
+        services.expireSessions();
+        if (home != null) {
+            home.disks().exchange();
+        }
         port.vip().open();
         timers.schedule(SLOW_TICK_NS, this::tickSlowly);
     }
@@ -426,10 +336,10 @@ public final class Broker implements AutoCloseable {
     private final class Events implements GroupEvents {
         @Override
         public void onMaster(Term term) {
+            services.sessions().resets().inherit(engine, clock);
             LOG.info("Master of group {} in term {}", options.group(), term);
             if (home != null) {
-                sessions.elected();
-                resends.elected();
+                services.elected();
                 home.serves(term);
             }
             jms.start();
@@ -451,7 +361,7 @@ public final class Broker implements AutoCloseable {
         public void onNotMaster() {
             LOG.info("No longer master of group {}", options.group());
             routes.notMaster();
-            sessions.resets().clear();
+            services.sessions().resets().clear();
             jmsHome.stop();
             jms.stop();
         }
@@ -479,20 +389,20 @@ public final class Broker implements AutoCloseable {
 
         @Override
         public void onArrival(long queue) {
-            pulls.arrived(queue);
+            services.pulls().arrived(queue);
         }
 
         @Override
         public void onPopExpired(PopExpired expired) {
-            redelivery.expired(expired);
+            services.redelivery().expired(expired);
         }
 
         @Override
         public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> gone) {
             automaticTopics.deleted(gone);
-            sessions.addedQueues().topicsChanged(changed, gone);
+            services.sessions().addedQueues().topicsChanged(changed, gone);
             routes.topics(changed, gone);
-            gone.forEach(topic -> traffic.forget(topic.name()));
+            gone.forEach(topic -> services.traffic().forget(topic.name()));
         }
 
         @Override
@@ -502,12 +412,12 @@ public final class Broker implements AutoCloseable {
 
         @Override
         public boolean mayAsk(String producerGroup) {
-            return sessions.producer(producerGroup) != null;
+            return services.sessions().producer(producerGroup) != null;
         }
 
         @Override
         public void onTransactionCheck(TransactionCheck check) {
-            transactions.ask(check);
+            services.transactions().ask(check);
         }
 
         @Override

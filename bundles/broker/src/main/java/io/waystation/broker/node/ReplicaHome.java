@@ -6,6 +6,7 @@ import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineFolder;
 import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.broker.replica.Rebuilds;
+import io.waystation.broker.replica.ReplicaDisks;
 import io.waystation.broker.replica.ReplicaFolder;
 import io.waystation.broker.replica.StoreCopies;
 import io.waystation.broker.replica.verify.ReplicaVerifier;
@@ -37,6 +38,7 @@ final class ReplicaHome implements AutoCloseable {
     private final StoreCopies copies;
     private final Rebuilds rebuilds;
     private final ReplicaVerifier verifier;
+    private final ReplicaDisks disks;
     private final ReplicaControl control;
     private Mastership mastership = Mastership.NONE;
 
@@ -66,6 +68,11 @@ final class ReplicaHome implements AutoCloseable {
         this.verifier =
                 new ReplicaVerifier(
                         engine, store, node.transport(), node.environment(), quarantine, rebuilds);
+        this.disks = new ReplicaDisks(engine, node.transport());
+    }
+
+    ReplicaDisks disks() {
+        return disks;
     }
 
     Rebuilds rebuilds() {
@@ -132,6 +139,7 @@ final class ReplicaHome implements AutoCloseable {
     @Override
     public synchronized void close() {
         mastership.leave();
+        disks.close();
         verifier.close();
         copies.close();
         channel.close();

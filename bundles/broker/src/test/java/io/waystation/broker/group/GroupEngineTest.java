@@ -1,5 +1,6 @@
 package io.waystation.broker.group;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -21,6 +22,7 @@ import io.waystation.wire.message.StoredMessage;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -258,6 +260,25 @@ final class GroupEngineTest {
         assertEquals(1, group.told.size());
         assertTrue(group.told.getFirst().contains("kind 60"), group.told.getFirst());
         assertEquals(0, group.store.appliedIndex());
+    }
+
+    @Test
+    void readsVersion1OfAnOffsetReset() {
+        byte[] body = HexFormat.of().parseHex("000167" + "0000000100000002" + "0000000000000007");
+        BatchBuilder builder = new BatchBuilder(1024);
+        builder.begin(0, 1);
+        builder.beginEntry(41, 1, body.length).put(body);
+        builder.endEntry();
+        LogFrame frame =
+                new LogFrame(1, Term.NONE.next(), FrameKind.RECORD, builder.finish().bytes());
+        group.store.log().append(List.of(frame), () -> {});
+        group.started();
+        assertEquals(
+                List.of(new ResetLog.Reset("g", 0x1_0000_0002L, 7)),
+                group.engine.resets().pending());
+        assertArrayEquals(
+                HexFormat.of().parseHex("0000000000000007"),
+                group.store.state().get(HexFormat.of().parseHex("7867000000000100000002")));
     }
 
     @Test

@@ -73,6 +73,9 @@ public final class EntryKind {
     /** A checkpoint of retention: the master's clock, a pause, counters. Feature level 2. */
     public static final int RETENTION = 40;
 
+    /** Offset resets that running consumers have yet to adopt, or have adopted. Feature level 2. */
+    public static final int OFFSET_RESET = 41;
+
     /** A command of another state machine, in a log of its own. */
     public static final int COMMAND = 62;
 

@@ -180,7 +180,7 @@ final class RawClient implements AutoCloseable {
                 RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).add("topic", topic));
     }
 
-    private int code(RemotingCommand request) throws Exception {
+    int code(RemotingCommand request) throws Exception {
         RemotingCommand response = call(request);
         response.release();
         return response.code();
@@ -196,7 +196,7 @@ final class RawClient implements AutoCloseable {
         return facts;
     }
 
-    private static RemotingCommand pullRequest(String topic, long offset) {
+    static RemotingCommand pullRequest(String topic, long offset) {
         return RemotingCommand.request(RequestCode.PULL_MESSAGE)
                 .add("consumerGroup", "C")
                 .add("topic", topic)

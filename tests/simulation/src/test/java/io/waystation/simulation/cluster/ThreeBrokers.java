@@ -205,6 +205,10 @@ final class ThreeBrokers implements AutoCloseable {
         disks.values().forEach(disk -> disk.failAfter(steps));
     }
 
+    NodeTransport transport(NodeId node) {
+        return network.transport(node);
+    }
+
     FailingDisk disk(NodeId node) {
         return Objects.requireNonNull(disks.get(node));
     }

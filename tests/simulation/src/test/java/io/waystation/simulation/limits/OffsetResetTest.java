@@ -11,6 +11,9 @@ import static io.waystation.simulation.limits.Requests.with;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.Language;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
@@ -103,6 +106,50 @@ final class OffsetResetTest {
         broker.ok(createTopic("T", 2, 2));
         broker.expect(ResponseCode.PULL_NOT_FOUND, pull("g", "T", 1, 1));
         broker.expect(ResponseCode.PULL_NOT_FOUND, pull("g", "T", 0, 2));
+    }
+
+    @Test
+    void theNextMasterEnforcesAResetThatWasNotAdopted() {
+        broker.ok(member("CONSUME_ACTIVELY", "CLUSTERING"));
+        broker.ok(reset("g", "T", 0));
+        restart();
+
+        broker.ok(commit(2));
+        assertEquals(0, committed());
+        broker.expect(ResponseCode.PULL_OFFSET_MOVED, pull("g", "T", 0, 2));
+        assertEquals(List.of("a", "b"), bodies(broker.ok(pull("g", "T", 0, 0))));
+        broker.ok(commit(2));
+        assertEquals(2, committed());
+    }
+
+    @Test
+    void theNextMasterDoesNotRepeatAnAdoptedReset() {
+        broker.ok(member("CONSUME_ACTIVELY", "CLUSTERING"));
+        broker.ok(reset("g", "T", 0));
+        broker.expect(ResponseCode.PULL_OFFSET_MOVED, pull("g", "T", 0, 2));
+        broker.ok(pull("g", "T", 0, 0));
+        restart();
+
+        assertEquals(List.of("b"), bodies(broker.ok(pull("g", "T", 0, 1))));
+    }
+
+    @Test
+    void aPendingResetIsNotStoredAtFeatureLevelOne() {
+        broker.features = ClusterFeatures.fixed(FeatureLevel.V1, new ClusterId("c"));
+        restart();
+        broker.ok(member("CONSUME_ACTIVELY", "CLUSTERING"));
+        broker.ok(reset("g", "T", 0));
+        restart();
+
+        assertEquals(0, committed());
+        assertEquals(List.of("b"), bodies(broker.ok(pull("g", "T", 0, 1))));
+    }
+
+    private void restart() {
+        broker.reopen();
+        broker.attach();
+        // The first write waits until the mastership has fully begun.
+        broker.ok(send("Other", "a", ""));
     }
 
     private long committed() {

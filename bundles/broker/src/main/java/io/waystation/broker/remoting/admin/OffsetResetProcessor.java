@@ -18,6 +18,7 @@ import io.waystation.wire.net.RemotingChannel;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -61,7 +62,18 @@ public final class OffsetResetProcessor {
                     }
                     ResetDelivery delivery = new ResetDelivery(context, sessions, header);
                     shown.forEach((queue, offset) -> delivery.add(topic, queue, offset));
-                    move(header.group(), moved, new Reset(channel, request, delivery, shown));
+                    Reset reset = new Reset(channel, request, delivery, shown);
+                    if (delivery.survivesFailover()) {
+                        context.engine()
+                                .resets()
+                                .begin(
+                                        header.group(),
+                                        array(moved.keySet()),
+                                        array(moved.values()),
+                                        reset);
+                    } else {
+                        move(header.group(), moved, reset);
+                    }
                 });
     }
 
@@ -104,11 +116,11 @@ public final class OffsetResetProcessor {
 
     private void move(String group, Map<Long, Long> moved, Completion completion) {
         context.engine()
-                .updateOffsets(
-                        group,
-                        moved.keySet().stream().mapToLong(Long::longValue).toArray(),
-                        moved.values().stream().mapToLong(Long::longValue).toArray(),
-                        completion);
+                .updateOffsets(group, array(moved.keySet()), array(moved.values()), completion);
+    }
+
+    private static long[] array(Collection<Long> numbers) {
+        return numbers.stream().mapToLong(Long::longValue).toArray();
     }
 
     private record Reset(

@@ -58,8 +58,20 @@ final class ResetDelivery {
                         isBroadcasting ? PendingReset.Scope.EACH_MEMBER : PendingReset.Scope.GROUP,
                         members,
                         context.clock());
+        if (survivesFailover()) {
+            reset.whenEnded(
+                    () ->
+                            context.engine()
+                                    .resets()
+                                    .end(header.group(), topic.queue(queue.queueId())));
+        }
         resets.put(queue, reset);
         sessions.resets().put(header.group(), topic.queue(queue.queueId()), reset);
+    }
+
+    /** The next master could not tell which broadcasting members have adopted a reset. */
+    boolean survivesFailover() {
+        return !members.isEmpty() && !isBroadcasting;
     }
 
     void committed() {

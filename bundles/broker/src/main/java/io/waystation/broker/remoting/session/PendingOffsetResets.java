@@ -1,11 +1,16 @@
 package io.waystation.broker.remoting.session;
 
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.ResetLog;
+import io.waystation.spi.env.NodeClock;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
-/** The master's {@link PendingReset}s by consumer group and queue. In memory only; thread-safe. */
+/** The master's {@link PendingReset}s by consumer group and queue. Thread-safe. */
 public final class PendingOffsetResets {
     private static final int RESETS_MAX = 100_000;
 
@@ -34,13 +39,29 @@ public final class PendingOffsetResets {
         return resets.isEmpty() ? null : resets.get(new Key(group, queue));
     }
 
-    /** Forgets all resets when mastership ends: consumers move on at the next master. */
+    /** Continues the resets of earlier masters. Call it when mastership begins. */
+    public void inherit(GroupEngine engine, NodeClock clock) {
+        for (ResetLog.Reset stored : engine.resets().pending()) {
+            Runnable end = () -> engine.resets().end(stored.group(), stored.queue());
+            // Another offset means that the reset was adopted, superseded or refused.
+            if (engine.view().offset(stored.group(), stored.queue()) == stored.offset()) {
+                PendingReset reset = PendingReset.inherited(stored.offset(), clock);
+                reset.whenEnded(end);
+                resets.putIfAbsent(new Key(stored.group(), stored.queue()), reset);
+            } else {
+                end.run();
+            }
+        }
+    }
+
+    /** Forgets all resets when mastership ends. */
     public void clear() {
         resets.values().forEach(PendingReset::cancel);
         resets.clear();
     }
 
-    void expire() {
-        resets.values().removeIf(PendingReset::isExpired);
+    void expire(Predicate<String> hasMembers) {
+        resets.entrySet()
+                .removeIf(each -> each.getValue().expire(hasMembers.test(each.getKey().group())));
     }
 }

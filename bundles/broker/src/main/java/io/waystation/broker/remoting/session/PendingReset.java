@@ -38,6 +38,8 @@ public final class PendingReset {
     private long untilNs;
     private boolean isCommitted;
     private boolean isOver;
+    private boolean isInherited;
+    private Runnable whenEnded = () -> {};
 
     public PendingReset(long offset, Scope scope, List<Member> members, NodeClock clock) {
         this.offset = offset;
@@ -45,6 +47,25 @@ public final class PendingReset {
         this.clock = clock;
         members.forEach(member -> unconfirmed.add(member.channel()));
         untilNs = clock.monotonicNs() + CONFIRM_NS;
+    }
+
+    /**
+     * Creates a reset that an earlier master began. Its members are unknown, so any connection that
+     * uses another offset counts as one.
+     */
+    static PendingReset inherited(long offset, NodeClock clock) {
+        PendingReset reset = new PendingReset(offset, Scope.GROUP, List.of(), clock);
+        reset.isInherited = true;
+        reset.committed();
+        return reset;
+    }
+
+    /**
+     * Sets a non-blocking action that runs when the reset is adopted or expires, unless it was
+     * cancelled.
+     */
+    public synchronized void whenEnded(Runnable action) {
+        whenEnded = action;
     }
 
     public long offset() {
@@ -94,13 +115,14 @@ public final class PendingReset {
 
     /** Records an offset query: a consumer that starts after the reset needs no redirect. */
     public synchronized void queried(RemotingChannel channel) {
-        if (concerns(channel) && !unconfirmed.contains(channel)) {
+        if (!isInherited && concerns(channel) && !unconfirmed.contains(channel)) {
             informed.add(channel);
         }
     }
 
     /** Records a pull, and returns whether the response must redirect it. */
     public synchronized boolean redirects(RemotingChannel channel, long from) {
+        recognizeMember(channel, from);
         boolean hasStaleBuffer =
                 scope != Scope.ADDED_QUEUE
                         && unconfirmed.contains(channel)
@@ -118,6 +140,7 @@ public final class PendingReset {
 
     /** Records a commit, and returns whether it would undo the reset. */
     synchronized boolean isStale(RemotingChannel channel, long committed) {
+        recognizeMember(channel, committed);
         if (isOver || !unconfirmed.contains(channel)) {
             return false;
         }
@@ -127,20 +150,42 @@ public final class PendingReset {
         return committed != offset;
     }
 
-    /** A reset waits without a time limit for a connected member that does not pull. */
-    synchronized boolean isExpired() {
+    /**
+     * Ends the reset if it has timed out, and returns whether it is over. It waits without a time
+     * limit for a connected member that does not pull.
+     */
+    synchronized boolean expire(boolean groupHasMembers) {
         boolean awaitsMember =
-                !(scope == Scope.GROUP && isDelivered())
+                (groupHasMembers || !isInherited)
+                        && !(scope == Scope.GROUP && isDelivered())
                         && unconfirmed.stream()
                                 .anyMatch(
                                         channel -> channel.isOpen() && !informed.contains(channel));
-        return isOver || (!awaitsMember && untilNs - clock.monotonicNs() < 0);
+        if (!awaitsMember && untilNs - clock.monotonicNs() < 0) {
+            end();
+        }
+        return isOver;
+    }
+
+    private void recognizeMember(RemotingChannel channel, long usedOffset) {
+        if (isInherited && usedOffset != offset) {
+            unconfirmed.add(channel);
+        }
     }
 
     private void confirm(RemotingChannel channel) {
         if (isCommitted) {
             unconfirmed.remove(channel);
-            isOver |= scope == Scope.GROUP || unconfirmed.isEmpty();
+            if (scope == Scope.GROUP || unconfirmed.isEmpty()) {
+                end();
+            }
+        }
+    }
+
+    private void end() {
+        if (!isOver) {
+            isOver = true;
+            whenEnded.run();
         }
     }
 }

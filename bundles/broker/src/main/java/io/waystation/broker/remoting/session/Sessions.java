@@ -305,7 +305,7 @@ public final class Sessions {
                         changed(group);
                     }
                 });
-        resets.expire();
+        resets.expire(consumers::containsKey);
         for (String group : producers.keySet()) {
             removeProducers(group, member -> member.seenNs() - since < 0);
         }

@@ -1,0 +1,66 @@
+package io.waystation.broker.group;
+
+import io.waystation.broker.group.site.SiteGate;
+import io.waystation.spi.env.SerialExecutor;
+
+import java.util.concurrent.TimeUnit;
+
+/** Runs a group's once-a-second work on its executor, until the group stops. */
+final class PeriodicTasks {
+    private static final long TICK_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int TICKS_PER_RETENTION = 10;
+
+    private final SerialExecutor executor;
+    private final Participation participation;
+    private final CommandQueue commands;
+    private final Parts parts;
+    private int ticks;
+
+    /** The parts of the group that have periodic work. */
+    record Parts(
+            SiteGate site,
+            Pops pops,
+            DiskGuard disk,
+            RetentionWriter retention,
+            PendingWriter pending) {}
+
+    PeriodicTasks(
+            SerialExecutor executor,
+            Participation participation,
+            CommandQueue commands,
+            Parts parts) {
+        this.executor = executor;
+        this.participation = participation;
+        this.commands = commands;
+        this.parts = parts;
+    }
+
+    void start() {
+        executor.schedule(TICK_NS, this::tick);
+    }
+
+    private void tick() {
+        if (participation.isStopped()) {
+            return;
+        }
+        try {
+            runPeriodicTasks();
+        } finally {
+            // Timers and retention must outlive a task that fails.
+            executor.schedule(TICK_NS, this::tick);
+        }
+    }
+
+    private void runPeriodicTasks() {
+        participation.look();
+        parts.site.update();
+        participation.obey();
+        parts.pops.tick();
+        parts.disk.look();
+        ticks++;
+        if (ticks % TICKS_PER_RETENTION == 0 || parts.retention.isUrgent()) {
+            commands.run(parts.retention::check, refusal -> {});
+        }
+        parts.pending.tick();
+    }
+}

@@ -1,0 +1,98 @@
+package io.waystation.broker.group;
+
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.StateChanges;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Records the offset resets that running consumers have yet to adopt, so that the next master
+ * enforces them. Below feature level 2 only the offsets are written. Thread-safe.
+ */
+public final class ResetLog {
+    private static final long ADOPTED = -1;
+
+    private final GroupStore store;
+    private final BatchPipeline pipeline;
+    private final OffsetWriter offsets;
+    private final NodeEnvironment environment;
+    private final Posts posts;
+
+    /** A reset of one consumer group in one queue. */
+    public record Reset(String group, long queue, long offset) {}
+
+    ResetLog(
+            GroupStore store,
+            BatchPipeline pipeline,
+            OffsetWriter offsets,
+            NodeEnvironment environment,
+            Posts posts) {
+        this.store = store;
+        this.pipeline = pipeline;
+        this.offsets = offsets;
+        this.environment = environment;
+        this.posts = posts;
+    }
+
+    /** Sets a consumer group's offsets, and marks them as not yet adopted. */
+    public void begin(String group, long[] queues, long[] targets, Completion completion) {
+        posts.post(
+                () -> {
+                    write(group, queues, targets);
+                    offsets.update(group, queues, targets, completion);
+                },
+                completion::refused);
+    }
+
+    /** Removes a mark. If that fails, the next master may redeliver uncommitted messages. */
+    public void end(String group, long queue) {
+        posts.post(() -> write(group, new long[] {queue}, new long[] {ADOPTED}), refusal -> {});
+    }
+
+    /** Returns the committed marks; may read the disk. */
+    public List<Reset> pending() {
+        List<Reset> pending = new ArrayList<>();
+        StateKeys.scan(
+                store.state(),
+                StateKeys.RESET,
+                (key, value) -> {
+                    QueueKey queue = StateKeys.queueKey(key);
+                    pending.add(
+                            new Reset(queue.group(), queue.queue(), StateKeys.number(value, 0)));
+                });
+        return pending;
+    }
+
+    private void write(String group, long[] queues, long[] targets) {
+        if (queues.length == 0 || !environment.features().isEnabled(FeatureLevel.V2)) {
+            return;
+        }
+        int length = EntryCodec.textLength(group) + queues.length * 2 * Long.BYTES;
+        BatchBuilder batch = pipeline.open(length);
+        ByteBuffer out = batch.beginEntry(EntryKind.OFFSET_RESET, EntryCodec.VERSION, length);
+        EntryCodec.putText(out, group);
+        for (int i = 0; i < queues.length; i++) {
+            out.putLong(queues[i]).putLong(targets[i]);
+        }
+        batch.endEntry();
+    }
+
+    static void apply(ByteBuffer body, StateChanges changes) {
+        String group = EntryCodec.text(body);
+        while (body.hasRemaining()) {
+            byte[] key = StateKeys.queue(StateKeys.RESET, group, body.getLong());
+            long offset = body.getLong();
+            if (offset == ADOPTED) {
+                changes.delete(key);
+            } else {
+                changes.put(key, StateKeys.number(offset));
+            }
+        }
+    }
+}

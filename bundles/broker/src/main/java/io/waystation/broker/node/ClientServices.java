@@ -1,0 +1,153 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.acl.AccessGate;
+import io.waystation.broker.acl.SeenClients;
+import io.waystation.broker.audit.AuditFilter;
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.remoting.ReaderPool;
+import io.waystation.broker.remoting.admin.ReplicationProcessor;
+import io.waystation.broker.remoting.consume.PopProcessor;
+import io.waystation.broker.remoting.consume.PopRedelivery;
+import io.waystation.broker.remoting.consume.PullProcessor;
+import io.waystation.broker.remoting.jms.JmsProcessor;
+import io.waystation.broker.remoting.produce.SendForwarder;
+import io.waystation.broker.remoting.produce.SendProcessor;
+import io.waystation.broker.remoting.produce.TransactionProcessor;
+import io.waystation.broker.remoting.resend.SendDeduplicator;
+import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.broker.remoting.session.ZoneRule;
+import io.waystation.broker.stats.Traffic;
+import io.waystation.broker.stats.ZoneTraffic;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.wire.message.HostAddress;
+import io.waystation.wire.net.RequestHandler;
+
+/**
+ * The sessions, statistics and request processors with which one replica serves its clients.
+ * Thread-safe.
+ */
+final class ClientServices implements AutoCloseable {
+    private final NodeServices node;
+    private final BrokerContext context;
+    private final Sessions sessions;
+    private final SendDeduplicator resends;
+    private final SendForwarder forwarder;
+    private final Traffic traffic;
+    private final SeenClients clients;
+    private final PullProcessor pulls;
+    private final PopProcessor pops;
+    private final PopRedelivery redelivery;
+    private final TransactionProcessor transactions;
+
+    ClientServices(
+            BrokerOptions options,
+            NodeServices node,
+            GroupEngine engine,
+            HostAddress storeHost,
+            ReaderPool readers,
+            SerialExecutor timers) {
+        this.node = node;
+        NodeClock clock = node.environment().clock();
+        ZoneRule zones =
+                new ZoneRule(options.zone(), node.clientZones(), node.routes(), engine::isMaster);
+        sessions = new Sessions(engine, clock, zones);
+        traffic = new Traffic(clock, new ZoneTraffic(zones::zoneOf, engine.view()));
+        clients = new SeenClients(clock);
+        context =
+                new BrokerContext(
+                        options,
+                        engine,
+                        storeHost,
+                        clock,
+                        node.routes(),
+                        readers,
+                        traffic,
+                        clients,
+                        node.environment().features(),
+                        timers);
+        pulls = new PullProcessor(context, sessions);
+        pops = new PopProcessor(context, sessions);
+        redelivery = new PopRedelivery(context);
+        transactions = new TransactionProcessor(context, sessions);
+        resends = new SendDeduplicator(engine, storeHost, clock);
+        forwarder =
+                new SendForwarder(options, node.routes(), engine, clock, timers, node.newClient());
+    }
+
+    /**
+     * Creates the handler of the group's port. Requests pass audit, access, drain and site checks,
+     * in that order.
+     */
+    RequestHandler handler(JmsProcessor jms) {
+        BrokerRequests requests =
+                new BrokerRequests(
+                        context,
+                        sessions,
+                        new SendProcessor(context, sessions, resends, forwarder),
+                        pulls,
+                        pops,
+                        transactions,
+                        new ReplicationProcessor(context, context.timers()),
+                        jms);
+        RequestHandler handler = new SiteFilter(context.engine().site().fence(), requests);
+        handler = new DrainFilter(context, handler);
+        handler = new AccessGate(node.access(), clients, handler);
+        return new AuditFilter(context.group(), node.access(), handler);
+    }
+
+    BrokerContext context() {
+        return context;
+    }
+
+    Sessions sessions() {
+        return sessions;
+    }
+
+    Traffic traffic() {
+        return traffic;
+    }
+
+    PullProcessor pulls() {
+        return pulls;
+    }
+
+    PopRedelivery redelivery() {
+        return redelivery;
+    }
+
+    TransactionProcessor transactions() {
+        return transactions;
+    }
+
+    /** Prepares for the clients of the previous master. */
+    void elected() {
+        sessions.elected();
+        resends.elected();
+    }
+
+    /** Completes the long polls that have timed out or can now be served. */
+    void expireRequests() {
+        sessions.lookAtZones();
+        pulls.expire();
+        pops.expire();
+    }
+
+    /**
+     * Drops idle sessions and samples the traffic. Call it every {@link Traffic#TICK_S} seconds.
+     */
+    void expireSessions() {
+        sessions.expire();
+        traffic.tick();
+        clients.expire();
+    }
+
+    @Override
+    public void close() {
+        pulls.close();
+        pops.close();
+        forwarder.close();
+    }
+}

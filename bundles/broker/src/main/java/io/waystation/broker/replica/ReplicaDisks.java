@@ -1,0 +1,104 @@
+package io.waystation.broker.replica;
+
+import io.waystation.broker.group.DiskUsage;
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.GroupStatus;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.NodeChannel;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Exchanges disk usage between a group's replicas, so that the master's retention also relieves a
+ * slave's disk. A report is int8 version, int64 total bytes, int64 usable bytes. Nodes of the first
+ * release do not open the channel, and receive nothing. Thread-safe.
+ */
+public final class ReplicaDisks implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaDisks.class);
+    private static final byte VERSION = 1;
+    private static final int LENGTH = 1 + 2 * Long.BYTES;
+
+    private final Map<NodeId, DiskUsage> reports = new ConcurrentHashMap<>();
+    private final GroupEngine engine;
+    private final NodeTransport transport;
+    private final NodeChannel channel;
+
+    public ReplicaDisks(GroupEngine engine, NodeTransport transport) {
+        this.engine = engine;
+        this.transport = transport;
+        channel = transport.open("disk/" + engine.setup().group(), new Listener());
+    }
+
+    /** Measures the file system of a directory. */
+    public static DiskUsage usageOf(Path directory) {
+        try {
+            FileStore disk = Files.getFileStore(directory);
+            return DiskUsage.of(
+                    disk.getTotalSpace(), disk.getUnallocatedSpace(), disk.getUsableSpace());
+        } catch (IOException e) {
+            // The store reports the error when it can no longer write.
+            return DiskUsage.UNLIMITED;
+        }
+    }
+
+    /**
+     * Reports this replica's disk, and on the master passes the slaves' reports to retention. Call
+     * it periodically.
+     */
+    public void exchange() {
+        DiskUsage own = engine.setup().disk().get();
+        ByteBuffer report =
+                ByteBuffer.allocate(LENGTH)
+                        .put(VERSION)
+                        .putLong(own.total())
+                        .putLong(own.usable())
+                        .flip();
+        for (NodeId peer : transport.nodes()) {
+            if (!peer.equals(transport.self()) && channel.isConnected(peer)) {
+                channel.send(peer, report.duplicate());
+            }
+        }
+        GroupStatus status = engine.status();
+        if (status.role() == GroupStatus.Role.MASTER) {
+            // A replica that is out of sync would not apply the trim.
+            engine.retentionControl()
+                    .reportSlaveDisk(
+                            status.inSync().stream()
+                                    .map(node -> reports.getOrDefault(node, DiskUsage.UNLIMITED))
+                                    .reduce(DiskUsage.UNLIMITED, DiskUsage::fuller));
+        }
+    }
+
+    @Override
+    public void close() {
+        channel.close();
+    }
+
+    private final class Listener implements ChannelListener {
+        @Override
+        public void received(NodeId from, ByteBuffer message) {
+            ByteBuffer in = message.duplicate();
+            if (in.remaining() == LENGTH && in.get() == VERSION) {
+                reports.put(from, new DiskUsage(in.getLong(), in.getLong()));
+            } else {
+                LOG.warn("Ignoring a disk report of an unknown format from node {}", from);
+            }
+        }
+
+        @Override
+        public void disconnected(NodeId peer) {
+            reports.remove(peer);
+        }
+    }
+}
