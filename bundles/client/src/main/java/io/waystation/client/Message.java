@@ -23,16 +23,22 @@ public final class Message {
 
     private final String topic;
     private final byte[] body;
+
+    /** The compression bits of the system flag; 0 for a plain body. */
+    private final int compression;
+
     private final Map<String, String> properties;
     private final @Nullable String orderingKey;
 
     private Message(
             String topic,
             byte[] body,
+            int compression,
             Map<String, String> properties,
             @Nullable String orderingKey) {
         this.topic = topic;
         this.body = body;
+        this.compression = compression;
         this.properties = properties;
         this.orderingKey = orderingKey;
     }
@@ -47,12 +53,21 @@ public final class Message {
         if (problem != null) {
             throw new IllegalArgumentException(problem + ": '" + topic + "'");
         }
-        return new Message(topic, body.clone(), Collections.emptyMap(), null);
+        return new Message(topic, body.clone(), 0, Collections.emptyMap(), null);
     }
 
     /** A message with that text in UTF-8 as its body. */
     public static Message of(String topic, String body) {
         return of(topic, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns a copy with the body of a received message as it is stored. A compressed body is
+     * forwarded unchanged, whatever its algorithm, and {@link #body} returns the compressed bytes.
+     */
+    public Message withBodyOf(ReceivedMessage received) {
+        return new Message(
+                topic, received.storedBody(), received.compression(), properties, orderingKey);
     }
 
     /** Returns a copy with a tag, by which consumers can filter. */
@@ -76,7 +91,7 @@ public final class Message {
      */
     public Message withOrderingKey(String key) {
         Message message = with(PropertyName.SHARDING_KEY, key);
-        return new Message(topic, body, message.properties, key);
+        return new Message(topic, body, compression, message.properties, key);
     }
 
     /**
@@ -123,7 +138,7 @@ public final class Message {
         }
         Map<String, String> changed = new LinkedHashMap<>(properties);
         changed.put(name, value);
-        return new Message(topic, body, changed, orderingKey);
+        return new Message(topic, body, compression, changed, orderingKey);
     }
 
     public String topic() {
@@ -152,8 +167,15 @@ public final class Message {
         return ByteBuffer.wrap(body);
     }
 
-    /** Whether the broker takes it in a request of its own only. */
+    int compression() {
+        return compression;
+    }
+
+    /** Whether the message cannot be part of a batch. */
     boolean travelsAlone() {
+        if (compression != 0) {
+            return true;
+        }
         return !properties.isEmpty()
                 && (properties.containsKey(PropertyName.DELAY)
                         || properties.containsKey(PropertyName.TIMER_DELIVER_MS)

@@ -117,6 +117,14 @@ public final class ReceivedMessage {
         return (sysFlag & SysFlag.COMPRESSED) == 0 ? storedBody : inflated();
     }
 
+    byte[] storedBody() {
+        return storedBody;
+    }
+
+    int compression() {
+        return sysFlag & (SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK);
+    }
+
     /** The body as UTF-8 text. */
     public String text() {
         return new String(body(), StandardCharsets.UTF_8);

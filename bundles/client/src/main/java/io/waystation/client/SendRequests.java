@@ -38,7 +38,7 @@ final class SendRequests {
         if (sends.size() == 1) {
             int sysFlag = first.message.isHalf() ? SysFlag.TRANSACTION_PREPARED : 0;
             return head(RequestCode.SEND_MESSAGE_V2, group, queue, first.bornAtMs)
-                    .add("f", sysFlag)
+                    .add("f", sysFlag | first.message.compression())
                     .add("h", 0)
                     .add("i", first.properties)
                     .withBody(copy(first.message.bodyInPlace()));

@@ -9,6 +9,7 @@ import com.vaadin.flow.data.renderer.LitRenderer;
 import com.vaadin.flow.function.ValueProvider;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -46,7 +47,12 @@ public class DataGrid<T> extends Grid<T> {
     @Override
     public final Column<T> addColumn(ValueProvider<T, ?> value) {
         searched.add(value);
-        return super.addColumn(value).setSortable(true).setResizable(true);
+        return super.addColumn(value).setComparator(naturalOrder(value)).setResizable(true);
+    }
+
+    /** Orders rows by the text of a value, and by value where that text contains numbers. */
+    public static <T> Comparator<T> naturalOrder(ValueProvider<T, ?> value) {
+        return Comparator.comparing(row -> String.valueOf(value.apply(row)), NaturalOrder::compare);
     }
 
     public final Column<T> text(String headerKey, ValueProvider<T, String> value) {
@@ -77,7 +83,7 @@ public class DataGrid<T> extends Grid<T> {
                 LitRenderer.<T>of("<a href=${item.url}>${item.name}</a>")
                         .withProperty("name", name)
                         .withProperty("url", row -> target.apply(name.apply(row)));
-        return titled(addColumn(link), headerKey).setComparator(name);
+        return titled(addColumn(link), headerKey).setComparator(naturalOrder(name));
     }
 
     /** Adds a column of {@link Status} badges. */

@@ -35,8 +35,13 @@ public final class AuditLog {
      * @param skip so many of them are left out first: what was on the pages before
      */
     public List<AuditRecord> list(String words, long untilMs, int skip, int max) {
+        return list(words, untilMs, AuditOrder.NEWEST_FIRST, skip, max);
+    }
+
+    /** Returns a page of the same records in another order. */
+    public List<AuditRecord> list(String words, long untilMs, AuditOrder order, int skip, int max) {
         return context.read(
-                SEE_AUDIT, () -> store.find(split(words), Place.upTo(untilMs), skip, max));
+                SEE_AUDIT, () -> store.find(split(words), Place.upTo(untilMs), order, skip, max));
     }
 
     private static List<String> split(String words) {

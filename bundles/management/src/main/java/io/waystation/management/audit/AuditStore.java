@@ -197,6 +197,10 @@ public final class AuditStore {
      * @param skip so many of them are left out first
      */
     List<AuditRecord> find(List<String> words, Place behind, int skip, int max) {
+        return find(words, behind, AuditOrder.NEWEST_FIRST, skip, max);
+    }
+
+    List<AuditRecord> find(List<String> words, Place behind, AuditOrder order, int skip, int max) {
         StringBuilder sql =
                 new StringBuilder(
                         "select * from audit_record where at_ms <= ? and (at_ms < ? or log > ? or"
@@ -213,7 +217,7 @@ public final class AuditStore {
             sql.append(" and locate(?, lower(who || ' ' || action || ' ' || target)) > 0");
             values.add(word.toLowerCase(Locale.ROOT));
         }
-        sql.append(" order by at_ms desc, log, number desc limit ? offset ?");
+        sql.append(" order by ").append(order.sql()).append(" limit ? offset ?");
         values.add(max);
         values.add(skip);
         return database.query(sql.toString(), AuditStore::record, values.toArray());

@@ -3,6 +3,7 @@ package io.waystation.management.browse;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.Puller;
+import io.waystation.client.ReceivedMessage;
 import io.waystation.client.WaystationException;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -17,7 +18,7 @@ import io.waystation.management.messaging.Messages;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.message.Names;
 
-import java.util.Iterator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -135,11 +136,10 @@ public final class BulkResend {
         long resent = 0;
         try (Producer producer = cluster.producer()) {
             for (QueueRange range : ranges) {
-                Iterator<List<FoundMessage>> batches =
-                        QueueReader.of(puller()).batches(range).iterator();
-                while (batches.hasNext()) {
-                    List<FoundMessage> batch = batches.next();
-                    resent += send(producer, batch.stream().filter(filter).toList());
+                for (List<ReceivedMessage> batch = read(range);
+                        !batch.isEmpty();
+                        batch = read(range.startingAt(batch.getLast().offset() + 1))) {
+                    resent += send(producer, batch, filter);
                     scanned += batch.size();
                     onSent.accept(
                             new QueueRange(
@@ -164,11 +164,19 @@ public final class BulkResend {
         }
     }
 
-    private static int send(Producer producer, List<FoundMessage> batch) {
-        List<Message> copies =
-                batch.stream()
-                        .map(stored -> MessageDraft.copyOf(stored).message(stored.bodyBytes()))
-                        .toList();
+    private List<ReceivedMessage> read(QueueRange range) {
+        return QueueReader.pull(puller(), range, QueueReader.BATCH);
+    }
+
+    private static int send(
+            Producer producer, List<ReceivedMessage> batch, Predicate<FoundMessage> filter) {
+        List<Message> copies = new ArrayList<>();
+        for (ReceivedMessage stored : batch) {
+            FoundMessage found = FoundMessage.of(stored);
+            if (filter.test(found)) {
+                copies.add(MessageDraft.copyOf(found).withBodyOf(stored));
+            }
+        }
         CompletableFuture.allOf(
                         copies.stream()
                                 .map(producer::sendAsync)

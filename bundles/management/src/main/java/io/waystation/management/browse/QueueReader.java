@@ -2,6 +2,7 @@ package io.waystation.management.browse;
 
 import io.waystation.client.PullResult;
 import io.waystation.client.Puller;
+import io.waystation.client.ReceivedMessage;
 import io.waystation.management.messaging.FoundMessage;
 
 import java.util.List;
@@ -24,26 +25,28 @@ interface QueueReader {
     }
 
     static QueueReader of(Puller puller) {
-        return (range, max) -> {
-            long offset = range.from();
-            while (offset < range.to()) {
-                PullResult result =
-                        puller.pull(
-                                range.queue(),
-                                offset,
-                                "*",
-                                (int) Math.min(max, range.to() - offset),
-                                0);
-                if (!result.messages().isEmpty() || result.nextOffset() <= offset) {
-                    return result.messages().stream()
-                            .filter(message -> message.offset() < range.to())
-                            .map(FoundMessage::of)
-                            .toList();
-                }
-                // The offset has expired or lies in a gap.
-                offset = result.nextOffset();
+        return (range, max) -> pull(puller, range, max).stream().map(FoundMessage::of).toList();
+    }
+
+    /** Like {@link #read}, but leaves the bodies as they are stored. */
+    static List<ReceivedMessage> pull(Puller puller, QueueRange range, int max) {
+        long offset = range.from();
+        while (offset < range.to()) {
+            PullResult result =
+                    puller.pull(
+                            range.queue(),
+                            offset,
+                            "*",
+                            (int) Math.min(max, range.to() - offset),
+                            0);
+            if (!result.messages().isEmpty() || result.nextOffset() <= offset) {
+                return result.messages().stream()
+                        .filter(message -> message.offset() < range.to())
+                        .toList();
             }
-            return List.of();
-        };
+            // The offset has expired or lies in a gap.
+            offset = result.nextOffset();
+        }
+        return List.of();
     }
 }

@@ -62,13 +62,17 @@ public record FoundMessage(
         }
     }
 
+    boolean hasReadableBody() {
+        return isText || !body.isEmpty();
+    }
+
     /**
      * Returns the original bytes of the body.
      *
      * @throws IllegalArgumentException if the body could not be decompressed
      */
     public byte[] bodyBytes() {
-        if (!isText && body.isEmpty()) {
+        if (!hasReadableBody()) {
             throw new IllegalArgumentException(
                     "The body of message " + id + " cannot be decompressed");
         }

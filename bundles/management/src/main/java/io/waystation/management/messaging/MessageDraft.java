@@ -1,6 +1,7 @@
 package io.waystation.management.messaging;
 
 import io.waystation.client.Message;
+import io.waystation.client.ReceivedMessage;
 import io.waystation.wire.message.Names;
 import io.waystation.wire.message.PropertyName;
 
@@ -61,6 +62,11 @@ public record MessageDraft(
             message = message.withProperty(property.getKey(), property.getValue());
         }
         return message;
+    }
+
+    /** Creates the message with the body of a stored one, which stays compressed if it is. */
+    public Message withBodyOf(ReceivedMessage stored) {
+        return message(new byte[0]).withBodyOf(stored);
     }
 
     /** For the audit log. */

@@ -1,6 +1,7 @@
 package io.waystation.management.messaging;
 
 import io.waystation.client.Failure;
+import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.client.WaystationException;
@@ -120,6 +121,10 @@ public final class Messages {
     }
 
     private String resend(Producer producer, FoundMessage stored, MessageDraft copy) {
-        return producer.send(copy.message(stored.bodyBytes())).id();
+        Message message =
+                copy.body() == null && !stored.hasReadableBody()
+                        ? copy.withBodyOf(cluster.admin().message(stored.brokerId()))
+                        : copy.message(stored.bodyBytes());
+        return producer.send(message).id();
     }
 }

@@ -78,6 +78,23 @@ final class AuditLogTest {
     }
 
     @Test
+    void sortsByEveryFieldInBothDirections() {
+        IntStream.of(9, 10, 11).forEach(this::append);
+        for (AuditOrder.Field field : AuditOrder.Field.values()) {
+            List<Long> ascending =
+                    field == AuditOrder.Field.TARGET ? List.of(2L, 3L, 1L) : List.of(1L, 2L, 3L);
+            assertEquals(ascending, numbers(new AuditOrder(field, true)), field::name);
+            assertEquals(ascending.reversed(), numbers(new AuditOrder(field, false)), field::name);
+        }
+    }
+
+    private List<Long> numbers(AuditOrder order) {
+        return store.find(List.of(), Place.NEWEST, order, 0, 10).stream()
+                .map(AuditRecord::number)
+                .toList();
+    }
+
+    @Test
     void noticesWhatIsChangedTakenOutOrCutOff() throws SQLException {
         IntStream.range(0, RECORDS).forEach(this::append);
         tamper("update audit_record set who = 'eve' where number = 7");

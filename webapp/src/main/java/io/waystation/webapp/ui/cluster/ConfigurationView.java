@@ -88,7 +88,7 @@ public final class ConfigurationView extends ConsoleView {
     }
 
     private Grid<Difference> differences(String id) {
-        Grid<Difference> grid = new Grid<>();
+        Grid<Difference> grid = new DataGrid<>();
         grid.setId(id);
         grid.setAllRowsVisible(true);
         grid.addColumn(Difference::key).setHeader(getTranslation("configuration.key"));

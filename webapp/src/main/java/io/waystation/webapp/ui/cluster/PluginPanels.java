@@ -8,6 +8,7 @@ import com.vaadin.flow.component.html.Paragraph;
 
 import io.waystation.management.plugin.PluginPanel;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
 
 import java.util.List;
 
@@ -51,7 +52,7 @@ final class PluginPanels extends Div {
     }
 
     private static Grid<List<String>> grid(PluginPanel.Table table) {
-        Grid<List<String>> grid = new Grid<>();
+        Grid<List<String>> grid = new DataGrid<>();
         for (int i = 0; i < table.header().size(); i++) {
             int column = i;
             grid.addColumn(row -> row.get(column)).setHeader(table.header().get(column));

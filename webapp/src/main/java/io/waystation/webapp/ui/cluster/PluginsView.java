@@ -21,6 +21,7 @@ import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
+import io.waystation.webapp.ui.Status;
 
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ public final class PluginsView extends ConsoleView {
         grid.setId("plugins");
         grid.addColumn(Plugin::symbolicName).setHeader(getTranslation("plugins.name"));
         grid.addColumn(Plugin::version).setHeader(getTranslation("plugins.version"));
-        grid.addComponentColumn(PluginsView::state).setHeader(getTranslation("plugins.state"));
+        grid.badge("plugins.state", PluginsView::state);
         grid.addColumn(Plugin::file).setHeader(getTranslation("plugins.file"));
         grid.addColumn(Plugin::sha256).setHeader("SHA-256");
         addToBar(button("refresh", this::refresh));
@@ -64,7 +65,9 @@ public final class PluginsView extends ConsoleView {
     }
 
     private static Span state(Plugin plugin) {
-        Span state = new Span(plugin.state());
+        Span state =
+                (plugin.state().equals("ACTIVE") ? Status.OK : Status.WARNING)
+                        .badge(plugin.state());
         state.setId("state-" + plugin.symbolicName());
         return state;
     }

@@ -19,6 +19,7 @@ import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.RestartScreen;
 import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.Status;
 
 import java.util.List;
 
@@ -45,7 +46,7 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
         grid.addColumn(run -> getTranslation("backup." + run.kind()))
                 .setHeader(getTranslation("backups.what"));
         grid.addColumn(BackupRun::group).setHeader(getTranslation("overview.group"));
-        grid.addComponentColumn(this::state).setHeader(getTranslation("overview.state"));
+        grid.badge("overview.state", this::state);
         grid.addColumn(BackupsView::progress).setHeader(getTranslation("backups.copied"));
         grid.addColumn(run -> Formats.time(run.startedMs()))
                 .setHeader(getTranslation("backups.started"));
@@ -64,15 +65,14 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
     }
 
     private Span state(BackupRun run) {
-        Span badge = new Span(getTranslation("backup." + run.state()));
-        String theme =
+        Status status =
                 switch (run.state()) {
-                    case DONE -> "success";
-                    case FAILED -> "error";
-                    case WAITING, RUNNING -> "contrast";
+                    case DONE -> Status.OK;
+                    case FAILED -> Status.ERROR;
+                    case RUNNING -> Status.INFO;
+                    case WAITING -> Status.NEUTRAL;
                 };
-        badge.getElement().getThemeList().addAll(List.of("badge", theme));
-        return badge;
+        return status.badge(getTranslation("backup." + run.state()));
     }
 
     private static String progress(BackupRun run) {

@@ -13,6 +13,7 @@ import io.waystation.management.quarantine.Republished;
 import io.waystation.management.quarantine.Republished.Count;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
 
 import java.util.concurrent.Future;
 
@@ -27,7 +28,7 @@ final class RepublishDialog extends Dialog {
     private final ConsoleView view;
     private final transient QuarantinedTail tail;
     private final ProgressBar progress = new ProgressBar();
-    private final Grid<Count> counts = new Grid<>();
+    private final Grid<Count> counts = new DataGrid<>();
     private final Button submit = new Button();
 
     /** Read by the thread that does it. */

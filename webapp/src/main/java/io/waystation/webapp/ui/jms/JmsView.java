@@ -155,10 +155,7 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
     }
 
     private <T> void column(Grid<T> grid, String key, ValueProvider<T, ?> value) {
-        grid.addColumn(value)
-                .setHeader(getTranslation("jms." + key))
-                .setSortable(true)
-                .setResizable(true);
+        grid.addColumn(value).setHeader(getTranslation("jms." + key));
     }
 
     private void section(String key, Grid<?> grid, Button... buttons) {
@@ -242,7 +239,7 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
     }
 
     private void browse(JmsDestination queue) {
-        Grid<JmsMessage> messages = new Grid<>();
+        Grid<JmsMessage> messages = new DataGrid<>();
         messages.setId("messages");
         column(messages, "id", each -> beginning(each.id()));
         column(messages, "destination", JmsMessage::destination);

@@ -24,6 +24,7 @@ import io.waystation.management.messaging.MessageDraft;
 import io.waystation.management.messaging.Messages;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.MainLayout;
@@ -103,11 +104,18 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
         configureGrid();
         Div results = new Div(grid, pane);
         results.addClassName("results");
-        Div pager = new Div(status, previous, next);
+        Div pager = new Div(status, sortNotice(), previous, next);
         pager.addClassName("pager");
         add(form, results, pager);
         clear();
         Ticker.whileAttached(this, this::tail);
+    }
+
+    private Span sortNotice() {
+        Span notice = Status.INFO.badge(getTranslation("messages.sortedPage"));
+        notice.setVisible(false);
+        grid.addSortListener(event -> notice.setVisible(!event.getSortOrder().isEmpty()));
+        return notice;
     }
 
     private void configureGrid() {
@@ -119,11 +127,14 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
                                         : Status.WARNING.badge(
                                                 getTranslation("messages.isPending")))
                 .setKey("state")
+                .setComparator(MessageSummary::resent)
                 .setHeader(getTranslation("overview.state"))
                 .setFlexGrow(0);
-        column("messages.stored", row -> Formats.preciseTime(row.storedAtMs()), "11.5rem");
+        column("messages.stored", row -> Formats.preciseTime(row.storedAtMs()), "11.5rem")
+                .setComparator(MessageSummary::storedAtMs);
         column("groups.queue", row -> row.brokerGroup() + "/" + row.queue(), "6rem");
-        column("messages.offset", row -> Formats.number(row.offset()), "6rem");
+        column("messages.offset", row -> Formats.number(row.offset()), "6rem")
+                .setComparator(MessageSummary::offset);
         column("messages.tag", MessageSummary::tag, "5rem");
         column("messages.keys", row -> String.join(" ", row.keys()), "7rem");
         column("messages.body", MessageSummary::preview, "4rem")
@@ -140,6 +151,7 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
     private Grid.Column<MessageSummary> column(
             String headerKey, ValueProvider<MessageSummary, String> value, String width) {
         return grid.addColumn(value)
+                .setComparator(DataGrid.naturalOrder(value))
                 .setHeader(getTranslation(headerKey))
                 .setWidth(width)
                 .setFlexGrow(0)

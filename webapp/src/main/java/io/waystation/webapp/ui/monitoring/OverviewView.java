@@ -23,7 +23,6 @@ import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.Panel;
-import io.waystation.webapp.ui.Status;
 import io.waystation.webapp.ui.chart.Charts;
 import io.waystation.webapp.ui.resilience.ResiliencePanel;
 
@@ -56,11 +55,12 @@ public final class OverviewView extends LiveView<List<Runnable>> {
             new Charts(Measure.MESSAGES_IN, Measure.MESSAGES_OUT, Measure.LATENCY);
     private final LaggingGroups lagging = new LaggingGroups();
     private final RecentEvents events = new RecentEvents();
+    private final ResiliencePanel resilience = new ResiliencePanel(this, 1);
 
     public OverviewView() {
         super("overview.title");
         addToBar(charts.periodSelector(this));
-        ResiliencePanel resilience = new ResiliencePanel(this, 1);
+
         resilience.addClassName("panel");
         add(
                 alarms,
@@ -135,7 +135,7 @@ public final class OverviewView extends LiveView<List<Runnable>> {
         List<Alarm> active = operator.alarms().list();
         updates.add(() -> alarms.show(active, this::remedy));
         updates.add(update(charts.load(operator), charts::show));
-        updates.add(() -> showHealth(Status.NEUTRAL));
+        updates.add(() -> showHealth(Health.UNKNOWN));
         try {
             updates.add(update(operator.status(), this::showTraffic));
             List<Node> nodes = operator.nodes().list();
@@ -188,8 +188,13 @@ public final class OverviewView extends LiveView<List<Runnable>> {
                         || nodes.stream().anyMatch(node -> node.state() == Node.State.SILENT)
                         || groups.stream()
                                 .anyMatch(group -> group.inSync().size() < group.members().size());
-        showHealth(
-                writable < groups.size() ? Status.ERROR : isDegraded ? Status.WARNING : Status.OK);
+        if (writable < groups.size()) {
+            showHealth(Health.CRITICAL);
+        } else if (isDegraded) {
+            showHealth(Health.DEGRADED);
+        } else {
+            showHealth(resilience.latest().map(Health::of).orElse(Health.RUNNING));
+        }
     }
 
     private static boolean isWritable(BrokerGroup group) {
@@ -198,8 +203,8 @@ public final class OverviewView extends LiveView<List<Runnable>> {
                         .anyMatch(replica -> replica.state() == Replica.State.MASTER);
     }
 
-    private void showHealth(Status status) {
-        health.setText(getTranslation("overview.health." + status));
-        status.apply(health);
+    private void showHealth(Health verdict) {
+        health.setText(getTranslation("overview.health." + verdict));
+        verdict.status.apply(health);
     }
 }

@@ -4,6 +4,7 @@ import com.vaadin.flow.component.details.Details;
 import com.vaadin.flow.component.html.ListItem;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.html.UnorderedList;
+import com.vaadin.flow.component.orderedlayout.FlexComponent.Alignment;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 
 import io.waystation.management.resilience.Finding;
@@ -18,9 +19,11 @@ final class ReportView extends Details {
         removeAll();
         HorizontalLayout verdicts =
                 new HorizontalLayout(
+                        new Span(getTranslation("resilience.title")),
                         verdict("node", report.survivesNodeLoss(), report.nodes()),
                         verdict("zone", report.survivesZoneLoss(), report.zones().size()));
         verdicts.setWrap(true);
+        verdicts.setAlignItems(Alignment.BASELINE);
         setSummary(verdicts);
         UnorderedList findings = new UnorderedList();
         for (Finding finding : report.findings()) {
@@ -39,7 +42,7 @@ final class ReportView extends Details {
 
     /** A single node or zone is a decision, not a fault. */
     private Span verdict(String domain, boolean survives, int count) {
-        Status failed = count > 1 ? Status.ERROR : Status.NEUTRAL;
+        Status failed = count > 1 ? Status.WARNING : Status.NEUTRAL;
         return (survives ? Status.OK : failed)
                 .badge(getTranslation("resilience." + domain + "." + survives));
     }

@@ -15,7 +15,10 @@ import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.CurrentUser;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -30,6 +33,7 @@ public final class ResiliencePanel extends HorizontalLayout {
     private final ReportView report = new ReportView();
     private final Button repair;
     private final int nodesMin;
+    private transient @Nullable ResilienceReport latest;
     private transient AtomicBoolean isPolling = new AtomicBoolean();
 
     /**
@@ -46,6 +50,11 @@ public final class ResiliencePanel extends HorizontalLayout {
         setAlignItems(Alignment.BASELINE);
         addAndExpand(report);
         add(repair);
+    }
+
+    /** Returns the displayed result; empty until the first check has finished. */
+    public Optional<ResilienceReport> latest() {
+        return Optional.ofNullable(latest);
     }
 
     @Override
@@ -80,6 +89,7 @@ public final class ResiliencePanel extends HorizontalLayout {
 
     private void show(ResilienceReport result, boolean mayRepair) {
         setVisible(result.nodes() >= nodesMin);
+        latest = result;
         report.show(result);
         repair.setVisible(
                 mayRepair

@@ -4,12 +4,16 @@ import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.Anchor;
 import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.textfield.TextField;
+import com.vaadin.flow.data.provider.Query;
+import com.vaadin.flow.data.provider.SortDirection;
 import com.vaadin.flow.data.value.ValueChangeMode;
 import com.vaadin.flow.function.ValueProvider;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.Role;
 import io.waystation.management.audit.AuditLog;
+import io.waystation.management.audit.AuditOrder;
+import io.waystation.management.audit.AuditOrder.Field;
 import io.waystation.management.audit.AuditRecord;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
@@ -49,22 +53,26 @@ public final class AuditView extends ConsoleView {
                 download(AuditExport.Format.JSON_LINES, "export-json"),
                 button("check-chain", this::check));
         grid.setId("audit");
-        column("audit.at", record -> Formats.time(record.atMs()), "10rem");
-        column("audit.node", record -> record.node() + " #" + record.number(), "6rem");
-        column("audit.who", AuditRecord::who, "5rem");
-        column("audit.from", AuditRecord::from, "7.5rem");
-        column("audit.action", AuditRecord::action, "10rem");
-        column("audit.target", AuditRecord::target, "7rem");
-        column("audit.after", AuditRecord::after, "7rem").setFlexGrow(4);
-        column("audit.result", AuditRecord::result, "7rem").setFlexGrow(2);
+        column("audit.at", Field.TIME, record -> Formats.time(record.atMs()), "10rem");
+        column("audit.node", Field.NODE, record -> record.node() + " #" + record.number(), "6rem");
+        column("audit.who", Field.USER, AuditRecord::who, "5rem");
+        column("audit.from", Field.SOURCE, AuditRecord::from, "7.5rem");
+        column("audit.action", Field.ACTION, AuditRecord::action, "10rem");
+        column("audit.target", Field.TARGET, AuditRecord::target, "7rem");
+        column("audit.after", Field.REQUEST, AuditRecord::after, "7rem").setFlexGrow(4);
+        column("audit.result", Field.RESULT, AuditRecord::result, "7rem").setFlexGrow(2);
         grid.setEmptyStateText(getTranslation("grid.noMatch"));
         add(grid);
     }
 
     /** Columns share the page width; the tooltip shows a long value in full. */
     private Grid.Column<AuditRecord> column(
-            String headerKey, ValueProvider<AuditRecord, String> value, String minWidth) {
+            String headerKey,
+            Field field,
+            ValueProvider<AuditRecord, String> value,
+            String minWidth) {
         return grid.addColumn(value)
+                .setSortProperty(field.name())
                 .setHeader(getTranslation(headerKey))
                 .setWidth(minWidth)
                 .setResizable(true)
@@ -104,6 +112,25 @@ public final class AuditView extends ConsoleView {
         // What is written from here on does not move the pages.
         long nowMs = System.currentTimeMillis();
         grid.setItems(
-                query -> audit.list(filtered, nowMs, query.getOffset(), query.getLimit()).stream());
+                query ->
+                        audit
+                                .list(
+                                        filtered,
+                                        nowMs,
+                                        order(query),
+                                        query.getOffset(),
+                                        query.getLimit())
+                                .stream());
+    }
+
+    private static AuditOrder order(Query<?, ?> query) {
+        return query.getSortOrders().stream()
+                .findFirst()
+                .map(
+                        sort ->
+                                new AuditOrder(
+                                        Field.valueOf(sort.getSorted()),
+                                        sort.getDirection() == SortDirection.ASCENDING))
+                .orElse(AuditOrder.NEWEST_FIRST);
     }
 }
