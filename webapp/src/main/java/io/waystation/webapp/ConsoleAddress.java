@@ -83,8 +83,8 @@ record ConsoleAddress(InetAddress bind, String host, boolean isOpen, boolean isS
                     + key.fingerprint();
         }
         return isOpen
-                ? "open to other machines by plain HTTP (console.insecure=true): passwords can be"
-                        + " read on their way"
+                ? "open to other machines by plain HTTP (console.insecure=true): passwords are sent"
+                        + " unencrypted"
                 : "for this machine only; console.address=0.0.0.0 in etc/waystation.properties"
                         + " opens it to others, by HTTPS";
     }

@@ -222,7 +222,7 @@ public final class ConsoleServer {
         try {
             server.stop();
         } catch (Exception e) {
-            LOG.warn("The console's web server does not stop", e);
+            LOG.warn("Failed to stop the console's web server", e);
         }
     }
 }

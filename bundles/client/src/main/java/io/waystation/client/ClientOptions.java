@@ -56,7 +56,7 @@ public final class ClientOptions {
      */
     public ClientOptions clientId(String id) {
         if (id.isEmpty()) {
-            throw new IllegalArgumentException("an empty clientId");
+            throw new IllegalArgumentException("clientId must not be empty");
         }
         clientId = id;
         return this;

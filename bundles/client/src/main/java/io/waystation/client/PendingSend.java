@@ -90,7 +90,7 @@ final class PendingSend {
 
     private synchronized WaystationException failure() {
         WaystationException last = lastFailure;
-        String why = last == null ? "no answer yet" : Failures.message(last);
+        String why = last == null ? "no response yet" : Failures.message(last);
         int code = last == null ? WaystationException.NO_RESPONSE : last.responseCode();
         if (uncertain) {
             return new WaystationException(

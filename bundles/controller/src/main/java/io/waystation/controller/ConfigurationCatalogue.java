@@ -208,7 +208,7 @@ public final class ConfigurationCatalogue {
                         .flatMap(group -> group.members().stream())
                         .anyMatch(member -> member.value().equals(node));
         if (!isKnown) {
-            throw refused("There is no replica on a node " + node + " (in " + key + ")");
+            throw refused("There is no replica on node " + node + " (in " + key + ")");
         }
     }
 

@@ -17,7 +17,7 @@ public record LeaseTimes(long leaseNs, long marginNs, long beatNs) {
     public LeaseTimes {
         Check.input(
                 beatNs > 0 && marginNs > 0 && leaseNs > 2 * beatNs,
-                "lease of %s ns, margin of %s ns, a beat each %s ns",
+                "lease of %s ns, margin of %s ns, heartbeat interval of %s ns",
                 leaseNs,
                 marginNs,
                 beatNs);

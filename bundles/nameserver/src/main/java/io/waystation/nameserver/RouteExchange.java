@@ -363,7 +363,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
                         try {
                             task.run();
                         } catch (RuntimeException e) {
-                            LOG.warn("Told later: {}", e.toString());
+                            LOG.warn("Route update deferred: {}", e.toString());
                         }
                     });
         } catch (RejectedExecutionException e) {

@@ -67,7 +67,7 @@ final class SecretHandshake implements MemberSocketInterceptor {
         out.flush();
         byte[] other = new byte[CHALLENGE_LENGTH];
         if (in.readInt() != MAGIC) {
-            throw refused(socket, "speaks something else");
+            throw refused(socket, "uses an unknown protocol");
         }
         in.readFully(other);
         out.write(proof(ownSide, own, other));
@@ -76,7 +76,7 @@ final class SecretHandshake implements MemberSocketInterceptor {
         byte[] shown = new byte[expected.length];
         in.readFully(shown);
         if (!MessageDigest.isEqual(expected, shown)) {
-            throw refused(socket, "does not know the cluster's secret (cluster.secret)");
+            throw refused(socket, "does not have the same cluster secret (cluster.secret)");
         }
         socket.setSoTimeout(timeoutMs);
     }

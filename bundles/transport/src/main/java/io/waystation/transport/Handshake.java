@@ -215,7 +215,7 @@ final class Handshake extends ByteToMessageDecoder {
         in.readBytes(shown);
         Side other = own == Side.CALLER ? Side.CALLED : Side.CALLER;
         if (!MessageDigest.isEqual(credentials.proof(other, heard, said, binding), shown)) {
-            refuse(context, "does not know the cluster's secret (cluster.secret)");
+            refuse(context, "does not have the same cluster secret (cluster.secret)");
             return;
         }
         int idAt = HELLO_BYTES + 1;

@@ -55,6 +55,6 @@ final class Switchboard {
     }
 
     void close() {
-        List.copyOf(links.values()).forEach(link -> link.close("this node stops"));
+        List.copyOf(links.values()).forEach(link -> link.close("this node is stopping"));
     }
 }

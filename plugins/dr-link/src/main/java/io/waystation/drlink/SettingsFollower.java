@@ -43,7 +43,8 @@ record SettingsFollower(LinkHost host, Topology topology, Map<GroupName, GroupLi
                                         "DR_SETTINGS",
                                         context.options().peerSite(),
                                         0,
-                                        "Users and settings do not follow the other site: "
+                                        "Failed to replicate users and settings from the other"
+                                                + " site: "
                                                 + e.getMessage()),
                                 ALARM_MS);
             }

@@ -126,7 +126,7 @@ final class BackupCommandTest extends ClientTest {
         assertSays(1, "is not empty", run("backup", "create", "--to", to));
         assertSays(
                 1,
-                "no replica of a group nowhere",
+                "no replica of group nowhere",
                 run("backup", "create", "--group", "nowhere", "--to", to + "2"));
         assertSays(3, "A node is running in", run("backup", "restore", to, "--replace"));
         closeClients();
@@ -150,8 +150,8 @@ final class BackupCommandTest extends ClientTest {
         byte[] damaged = intact.clone();
         damaged[intact.length / 3] ^= 1;
         Files.write(file, damaged);
-        assertSays(1, file + " is not what was written", run("backup", "verify", to));
-        assertSays(1, "is not what was written", run("backup", "restore", to, "--replace"));
+        assertSays(1, file + " is corrupt", run("backup", "verify", to));
+        assertSays(1, "is corrupt", run("backup", "restore", to, "--replace"));
         Files.write(file, intact);
         assertEquals(0, run("backup", "restore", to, "--replace").code());
         node.start();

@@ -45,7 +45,7 @@ public final class CurrentUser {
     public static Operator operator() {
         Operator operator = ifAny();
         if (operator == null) {
-            throw new IllegalStateException("nobody is signed in");
+            throw new IllegalStateException("no user is signed in");
         }
         return operator;
     }

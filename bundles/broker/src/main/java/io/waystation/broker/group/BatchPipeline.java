@@ -142,7 +142,7 @@ final class BatchPipeline {
      * @param timeMs of the last record
      */
     void start(Replica master, Term newTerm, long position, long timeMs) {
-        Check.that(uncommitted.isEmpty() && !isOpen, "mastership begun with batches under way");
+        Check.that(uncommitted.isEmpty() && !isOpen, "became master with batches in flight");
         replica = master;
         term = newTerm;
         endPosition = position;
@@ -261,7 +261,7 @@ final class BatchPipeline {
 
     /** Completes with the open batch. */
     void complete(Completion completion) {
-        Check.that(isOpen, "nothing is open");
+        Check.that(isOpen, "no batch is open");
         waiting.add(completion);
     }
 

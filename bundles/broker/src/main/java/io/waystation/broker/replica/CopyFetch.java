@@ -100,7 +100,7 @@ final class CopyFetch {
             switch (message) {
                 case Offer offer when files == null -> begin(offer.files());
                 case Piece piece when files != null -> take(files, piece);
-                case Refusal refusal -> fail("it says: " + refusal.why());
+                case Refusal refusal -> fail("it responded: " + refusal.why());
                 default -> {}
             }
         } catch (IOException e) {

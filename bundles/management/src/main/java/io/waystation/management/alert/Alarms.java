@@ -19,7 +19,7 @@ public final class Alarms {
     public static final Action TEST_NOTIFICATION =
             Action.of("TEST_NOTIFICATION", Role.ADMINISTRATOR);
 
-    private static final String TEXT = "Waystation: alarms will come like this";
+    private static final String TEXT = "Waystation: test notification";
 
     private final ActionContext context;
     private final AlarmBoard board;

@@ -25,9 +25,7 @@ final class ServerAddress {
             throw new URISyntaxException(text, "no host, or another scheme");
         } catch (URISyntaxException e) {
             throw new ManagementException(
-                    Reason.INVALID,
-                    "An address like " + schemes.getFirst() + "://host is needed",
-                    e);
+                    Reason.INVALID, "Enter a URL such as " + schemes.getFirst() + "://host", e);
         }
     }
 

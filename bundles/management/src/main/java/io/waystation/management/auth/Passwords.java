@@ -62,7 +62,7 @@ public final class Passwords {
     boolean isRight(String password, String hash) {
         String[] parts = hash.split("\\$", -1);
         if (parts.length != 4 || !parts[0].equals(KIND)) {
-            throw new IllegalStateException("not a password hash of ours");
+            throw new IllegalStateException("unsupported password hash format");
         }
         HexFormat hex = HexFormat.of();
         String tried = password.length() > CHARS_MAX ? "" : password;

@@ -211,7 +211,7 @@ public final class BackupRuns implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new ManagementException(
-                    Reason.FAILED, "The folder " + folder + " cannot be created: " + e, e);
+                    Reason.FAILED, "The directory " + folder + " cannot be created: " + e, e);
         }
     }
 
@@ -229,7 +229,8 @@ public final class BackupRuns implements AutoCloseable {
                     work.carryOut(
                             (bytes, total) -> {
                                 if (isClosed) {
-                                    throw new WaystationException(Category.ERROR, "the node stops");
+                                    throw new WaystationException(
+                                            Category.ERROR, "the node is stopping");
                                 }
                                 run[0] = run[0].copied(bytes, total, clock.millis());
                                 history.update(run[0]);

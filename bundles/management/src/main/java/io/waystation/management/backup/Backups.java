@@ -94,7 +94,7 @@ public final class Backups {
         Path path = Path.of(folder);
         if (!path.isAbsolute()) {
             throw new ManagementException(
-                    Reason.INVALID, "The folder must be an absolute path: " + folder);
+                    Reason.INVALID, "The directory must be an absolute path: " + folder);
         }
         return path.normalize();
     }
@@ -196,7 +196,7 @@ public final class Backups {
                         .toList();
         if (chosen.isEmpty()) {
             throw new ManagementException(
-                    Reason.NOT_FOUND, "This node has no replica of a group " + wanted);
+                    Reason.NOT_FOUND, "This node has no replica of group " + wanted);
         }
         return chosen;
     }

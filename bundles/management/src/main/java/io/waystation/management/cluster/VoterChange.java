@@ -34,7 +34,7 @@ public record VoterChange(List<String> voters, int mayFail, String effect, Strin
             if (!cluster.contains(node)) {
                 obstacle = "there is no node " + node;
             } else if (wanted.contains(node)) {
-                obstacle = node + " votes already";
+                obstacle = node + " is already a voter";
             }
         }
         if (obstacle.isEmpty() && voters.size() > ConfigurationCatalogue.VOTERS_MAX) {
@@ -51,7 +51,9 @@ public record VoterChange(List<String> voters, int mayFail, String effect, Strin
         String obstacle = "";
         for (String node : nodes) {
             if (!voters.remove(node)) {
-                obstacle = "%s does not vote; %s do".formatted(node, String.join(", ", wanted));
+                obstacle =
+                        "%s is not a voter; the voters are %s"
+                                .formatted(node, String.join(", ", wanted));
             }
         }
         return of(voters, voters.isEmpty() ? "no voter would remain" : obstacle);

@@ -69,7 +69,7 @@ public record NetworkTable(Map<String, List<String>> zones) {
 
     private static String effect(String zone, @Nullable List<String> networks) {
         if (networks == null) {
-            return "Zone %s: its clients are again where zone.networks of each node says"
+            return "Zone %s: its client networks revert to each node's zone.networks"
                     .formatted(zone);
         }
         return networks.isEmpty()

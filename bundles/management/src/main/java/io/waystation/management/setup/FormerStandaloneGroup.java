@@ -48,7 +48,7 @@ public final class FormerStandaloneGroup {
             }
             DurableFiles.delete(note);
         } catch (IOException e) {
-            throw new ManagementException(Reason.FAILED, "Cannot put " + note + " aside: " + e, e);
+            throw new ManagementException(Reason.FAILED, "Cannot move " + note + " aside: " + e, e);
         }
     }
 }

@@ -187,7 +187,7 @@ public final class Sites {
         if (groups.isEmpty()) {
             throw new ManagementException(
                     ManagementException.Reason.NOT_FOUND,
-                    ("The link knows no broker group " + wanted).strip());
+                    ("The DR link does not include broker group " + wanted).strip());
         }
         return groups;
     }

@@ -91,7 +91,7 @@ final class NodeNetworksTest {
                 List.of("Zone east: no client belongs to it by its address"),
                 NetworkTable.effects(before, document));
         assertEquals(
-                List.of("Zone east: its clients are again where zone.networks of each node says"),
+                List.of("Zone east: its client networks revert to each node's zone.networks"),
                 NetworkTable.effects(document, before));
         assertEquals(List.of(), NetworkTable.effects(document, document));
     }

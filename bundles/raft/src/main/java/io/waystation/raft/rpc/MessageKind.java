@@ -64,7 +64,7 @@ enum MessageKind {
     static MessageKind of(Object message) {
         MessageKind kind = BY_TYPE.get(message.getClass());
         if (kind == null) {
-            throw new IllegalArgumentException("no message between members: " + message.getClass());
+            throw new IllegalArgumentException("not a Raft message: " + message.getClass());
         }
         return kind;
     }

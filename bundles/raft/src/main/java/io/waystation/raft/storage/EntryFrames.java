@@ -52,7 +52,7 @@ final class EntryFrames {
             }
             case ENTRY_TYPE_UNKNOWN ->
                     throw new WaystationException(
-                            Category.ERROR, "Entry " + index + " is of a kind that is not known");
+                            Category.ERROR, "Entry " + index + " has an unknown type");
         };
     }
 

@@ -93,6 +93,6 @@ public final class OwnedFrames implements FrameOwner {
     public void restart(long nextIndex) {
         throw new WaystationException(
                 Category.FATAL,
-                "Frame " + nextIndex + " was to follow, which would have dropped the whole log");
+                "Resetting to frame " + nextIndex + " would discard the entire log");
     }
 }

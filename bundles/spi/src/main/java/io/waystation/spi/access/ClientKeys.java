@@ -16,8 +16,8 @@ public final class ClientKeys {
     public static void checkAccessKey(String key) {
         if (!ACCESS_KEY.matcher(key).matches()) {
             throw new IllegalArgumentException(
-                    "An access key has 1 to 63 letters, digits, '.', '_', '@' and '-', and begins"
-                            + " with a letter or digit");
+                    "An access key must have 1 to 63 letters, digits, '.', '_', '@' and '-', and"
+                            + " begin with a letter or digit");
         }
     }
 
@@ -27,7 +27,7 @@ public final class ClientKeys {
     public static void checkSecretKey(String key) {
         if (!SECRET_KEY.matcher(key).matches()) {
             throw new IllegalArgumentException(
-                    "A secret key has 8 to 100 printable ASCII characters and no spaces");
+                    "A secret key must have 8 to 100 printable ASCII characters and no spaces");
         }
     }
 }

@@ -27,7 +27,7 @@ public enum Permission {
                 .orElseThrow(
                         () ->
                                 new IllegalArgumentException(
-                                        "'" + text + "' is none of DENY, PUB, SUB, PUB|SUB"));
+                                        "'" + text + "' must be one of DENY, PUB, SUB, PUB|SUB"));
     }
 
     public boolean includes(Permission needed) {

@@ -87,7 +87,8 @@ public interface MessageLog {
                         .mapToObj(
                                 next -> {
                                     LogFrame frame = read(next);
-                                    Check.that(frame != null, "frame %s is not kept", next);
+                                    Check.that(
+                                            frame != null, "frame %s is no longer retained", next);
                                     return frame;
                                 })
                         .iterator();

@@ -25,7 +25,7 @@ public record ReplicaPorts(
                     Mastership.NONE,
                     (term, tail) -> {
                         throw new WaystationException(
-                                Category.ERROR, "A group of one has no other log to follow");
+                                Category.ERROR, "A single-replica group cannot follow another log");
                     });
 
     /** Returns a copy with another controller interface. */

@@ -131,7 +131,7 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
         long needed = appliedIndex();
         Check.that(
                 lastIndexKept >= needed,
-                "truncated behind %s, applied up to %s",
+                "truncated after %s, applied up to %s",
                 lastIndexKept,
                 needed);
         sources.tail().cut(lastIndexKept + 1);

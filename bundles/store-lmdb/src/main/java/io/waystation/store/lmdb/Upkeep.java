@@ -68,7 +68,7 @@ final class Upkeep {
                 try {
                     segments.seal(segment);
                 } catch (LmdbException | WaystationException failed) {
-                    log.warn("{} could not be sealed, will be tried again: {}", segment, failed);
+                    log.warn("{} could not be sealed; will retry: {}", segment, failed);
                     submit(this::sealAll, RETRY_MS);
                     return;
                 }

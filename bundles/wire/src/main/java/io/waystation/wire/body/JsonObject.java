@@ -122,7 +122,7 @@ final class JsonObject {
         List<String> texts = new ArrayList<>();
         for (Object each : list(name)) {
             if (!(each instanceof String)) {
-                throw illTyped(name, "a list of texts");
+                throw illTyped(name, "a list of strings");
             }
             texts.add((String) each);
         }

@@ -68,7 +68,7 @@ public final class PopCheck {
         try {
             return Long.parseLong(part);
         } catch (NumberFormatException e) {
-            throw new MessageFormatException("a receipt with a part that is no number");
+            throw new MessageFormatException("a receipt handle with a non-numeric part");
         }
     }
 

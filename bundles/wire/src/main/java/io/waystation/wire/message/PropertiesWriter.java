@@ -48,7 +48,7 @@ public final class PropertiesWriter {
         byte[] nameBytes = checked(name);
         byte[] valueBytes = checked(value);
         if (nameBytes.length == 0) {
-            throw new MessageFormatException("a property without a name");
+            throw new MessageFormatException("a property name must not be empty");
         }
         ensure(nameBytes.length + valueBytes.length + 2);
         add(nameBytes, MessageProperties.NAME_END);

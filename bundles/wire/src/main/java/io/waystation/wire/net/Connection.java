@@ -132,7 +132,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
 
     private void enforceTls() {
         if (isPlaintext && options.tlsMode() == TlsMode.ENFORCING) {
-            reject("it is not TLS, and TLS is now enforced");
+            reject("it uses plaintext, and TLS is now enforced");
         }
     }
 

@@ -27,13 +27,13 @@ final class TlsDetector extends ByteToMessageDecoder {
 
         if (in.getUnsignedByte(in.readerIndex()) != TLS_HANDSHAKE) {
             if (options.tlsMode() == TlsMode.ENFORCING) {
-                refuse(in, "it is not TLS, and TLS is enforced");
+                refuse(in, "it uses plaintext, and TLS is enforced");
             } else {
                 connection.acceptedAsPlaintext();
                 context.pipeline().remove(this);
             }
         } else if (options.tlsMode() == TlsMode.DISABLED) {
-            refuse(in, "it starts TLS, which is not set up here");
+            refuse(in, "it requests TLS, which is disabled on this port");
         } else {
             context.pipeline().replace(this, "tls", options.serverTls(context.alloc()));
         }

@@ -153,7 +153,8 @@ class TlsTest {
                             () -> Ends.get(channel.call(RemotingCommand.request(1), Ends.CALL_MS)));
             assertEquals(CallException.Reason.CLOSED, e.reason());
             assertEquals(1, log.lines().size());
-            assertTrue(log.lines().get(0).endsWith("closed: it is not TLS, and TLS is enforced"));
+            assertTrue(
+                    log.lines().get(0).endsWith("closed: it uses plaintext, and TLS is enforced"));
         }
     }
 
@@ -168,7 +169,8 @@ class TlsTest {
             client.send(CLIENT_HELLO);
             assertTrue(client.isClosedByServer());
             assertEquals(1, log.lines().size());
-            assertTrue(log.lines().get(0).endsWith("it starts TLS, which is not set up here"));
+            assertTrue(
+                    log.lines().get(0).endsWith("it requests TLS, which is disabled on this port"));
             assertServed(ends);
         }
     }

@@ -60,7 +60,7 @@ final class Follower {
     void acknowledge(long durable) {
         Check.input(
                 durable < nextIndex,
-                "node %s acknowledges %s, and was sent what is before %s",
+                "node %s acknowledged %s, but was only sent frames before %s",
                 node,
                 durable,
                 nextIndex);

@@ -39,7 +39,7 @@ public final class HoldPanel implements ConsolePanel {
         }
         Instant since = Files.getLastModifiedTime(hold).toInstant().truncatedTo(ChronoUnit.SECONDS);
         return List.of(
-                new Paragraph("Groups of strategy hold take no writes while there is " + hold),
+                new Paragraph("Groups of strategy hold reject writes while " + hold + " exists"),
                 new Table(
                         List.of("Since", "Reason"),
                         List.of(List.of(since.toString(), Files.readString(hold)))));

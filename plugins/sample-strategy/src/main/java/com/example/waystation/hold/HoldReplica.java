@@ -48,7 +48,8 @@ final class HoldReplica implements Replica {
         if (Files.exists(hold)) {
             // Nothing was appended: clients are told to try again.
             throw new WaystationException(
-                    Category.RETRY, "maintenance hold: nothing is written while there is " + hold);
+                    Category.RETRY,
+                    "maintenance hold: writes are rejected while " + hold + " exists");
         }
         append(FrameKind.RECORD, record.bytes(), () -> {});
     }

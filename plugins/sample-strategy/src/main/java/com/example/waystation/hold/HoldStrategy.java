@@ -52,8 +52,8 @@ public final class HoldStrategy implements ReplicationStrategy {
                 context.members());
         Check.input(
                 context.forcesToDevice(),
-                "broker.strategy=hold wants store.flush=sync: what it acknowledges survives a power"
-                        + " cut");
+                "broker.strategy=hold requires store.flush=sync, so that acknowledged messages"
+                        + " survive a power failure");
         return new HoldReplica(context, hold);
     }
 }

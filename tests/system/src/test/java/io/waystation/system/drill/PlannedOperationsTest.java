@@ -316,7 +316,7 @@ final class PlannedOperationsTest {
         String master = master();
         console = master;
         handOverIsRefused(master + " is master of g1 already", GROUP, master);
-        handOverIsRefused("n9 cannot become master of g1: it has no replica of it", GROUP, "n9");
+        handOverIsRefused("n9 cannot become master of g1: it has no replica", GROUP, "n9");
         handOverIsRefused("There is no broker group g9", "g9", master);
         String gone = other(master);
         nodes.cluster().kill(gone);

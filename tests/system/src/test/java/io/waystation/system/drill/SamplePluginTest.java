@@ -70,7 +70,7 @@ final class SamplePluginTest {
                 load.awaitMore();
 
                 Files.createFile(hold);
-                awaitRefusal(BUSY, "maintenance hold: nothing is written while there is " + hold);
+                awaitRefusal(BUSY, "maintenance hold: writes are rejected while " + hold);
                 awaitReading();
                 Files.delete(hold);
                 load.awaitMore();

@@ -63,7 +63,8 @@ public final class MemberProcessor {
                                             });
                     if (!isFound) {
                         throw new WireException(
-                                ResponseCode.SYSTEM_ERROR, "no message is at " + position);
+                                ResponseCode.SYSTEM_ERROR,
+                                "no message exists at position " + position);
                     }
                     relay(
                             channel,

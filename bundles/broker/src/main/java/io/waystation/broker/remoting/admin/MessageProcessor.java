@@ -45,7 +45,7 @@ public final class MessageProcessor {
                                     ? request.response(ResponseCode.SUCCESS)
                                     : request.response(
                                             ResponseCode.SYSTEM_ERROR,
-                                            "no message is at " + position);
+                                            "no message exists at position " + position);
                     channel.respond(response.withBody(body));
                 });
     }

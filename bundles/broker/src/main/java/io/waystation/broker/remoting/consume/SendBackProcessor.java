@@ -69,7 +69,7 @@ public final class SendBackProcessor {
                     channel,
                     request,
                     ResponseCode.SYSTEM_ERROR,
-                    "no message of that topic is at " + header.physicalOffset());
+                    "no message of that topic exists at position " + header.physicalOffset());
         }
     }
 

@@ -122,7 +122,10 @@ public final class JmsCommands extends CommandGroup {
 
     @Command(name = "browse", description = "Shows a page of a queue without consuming it.")
     static final class Browse extends OnMessages {
-        @Option(names = "--cursor", paramLabel = "CURSOR", description = "Where the page starts.")
+        @Option(
+                names = "--cursor",
+                paramLabel = "CURSOR",
+                description = "Cursor printed by the previous page.")
         private long cursor;
 
         @Override
@@ -171,7 +174,9 @@ public final class JmsCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "retry", description = "Returns dead letters to where their delivery failed.")
+    @Command(
+            name = "retry",
+            description = "Returns dead letters to their original queue or subscription.")
     static final class Retry extends OnMessages {
         @Override
         public void run(ApiClient client) {
@@ -200,7 +205,7 @@ public final class JmsCommands extends CommandGroup {
 
     @Command(name = "unsubscribe", description = "Deletes a durable subscription and its messages.")
     static final class Unsubscribe extends ConsoleCommand {
-        @Parameters(paramLabel = "ID", description = "As 'jms subscriptions' shows it.")
+        @Parameters(paramLabel = "ID", description = "Subscription id, from 'jms subscriptions'.")
         private long id;
 
         @Mixin Confirmation confirmation = new Confirmation();
@@ -236,10 +241,7 @@ public final class JmsCommands extends CommandGroup {
             forget
         }
 
-        @Parameters(
-                index = "0",
-                paramLabel = "XID",
-                description = "As 'jms transactions' shows it.")
+        @Parameters(index = "0", paramLabel = "XID", description = "Xid, from 'jms transactions'.")
         private String xid = "";
 
         @Parameters(index = "1", paramLabel = "DECISION", description = "${COMPLETION-CANDIDATES}.")

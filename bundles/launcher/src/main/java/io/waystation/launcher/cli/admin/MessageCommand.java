@@ -59,7 +59,9 @@ public final class MessageCommand extends CommandGroup {
             })
     static final class Recall extends ClusterCommand {
 
-        @Parameters(paramLabel = "RECALL-HANDLE", description = "As 'send --delay' printed it.")
+        @Parameters(
+                paramLabel = "RECALL-HANDLE",
+                description = "Recall handle, from 'send --delay'.")
         private String handle = "";
 
         @Override

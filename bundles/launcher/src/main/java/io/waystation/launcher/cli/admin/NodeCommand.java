@@ -145,7 +145,7 @@ public final class NodeCommand extends CommandGroup {
     @Command(
             name = "invite",
             description = {
-                "Prints an invitation with which another node joins this cluster.",
+                "Prints a join token, with which another node joins this cluster.",
                 "It contains the cluster secret."
             })
     static final class Invite extends ConsoleCommand {

@@ -113,7 +113,7 @@ final class UnattendedSetup {
         if (matches && !now.path("standalone").asBoolean()) {
             if (request.containsKey(SetupAnswers.INVITATION)) {
                 System.out.println(
-                        "The node already belongs to a cluster; the invitation was not used.");
+                        "The node already belongs to a cluster; the join token was not used.");
             }
             return null;
         }

@@ -91,7 +91,7 @@ public final class Backup {
                     problems.add(path + " is missing");
                 } else if (Files.size(path) != file.bytes()
                         || !HashedCopy.sha256(path, counter).equals(file.sha256())) {
-                    problems.add(path + " is not what was written: its checksum differs");
+                    problems.add(path + " is corrupt: its checksum differs");
                 }
             }
             Set<Path> known =
@@ -181,7 +181,7 @@ public final class Backup {
             Folders.make(Folders.parent(target));
             String sha256 = HashedCopy.copy(path(file, folder), target, count -> {});
             if (!sha256.equals(file.sha256())) {
-                throw new IOException(path(file, folder) + " is not what was written");
+                throw new IOException(path(file, folder) + " is corrupt");
             }
             Folders.force(Folders.parent(target));
         }

@@ -72,7 +72,7 @@ final class HashedCopy {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has it", e);
+            throw new IllegalStateException("SHA-256 is unavailable", e);
         }
     }
 }

@@ -77,7 +77,7 @@ record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
         }
         Check.input(
                 lines.getFirst().equals(HEAD) && lines.size() > FACTS.size(),
-                "it is of another version: '%s'",
+                "it has an unsupported version: '%s'",
                 lines.getFirst());
         List<BackupFile> files = new ArrayList<>();
         for (String line : lines.subList(1 + FACTS.size(), lines.size())) {

@@ -43,7 +43,7 @@ public final class Folders {
         try {
             DurableFiles.fsync(path);
         } catch (IOException failed) {
-            throw new WaystationException(Category.FATAL, "Cannot force " + path, failed);
+            throw new WaystationException(Category.FATAL, "Cannot fsync " + path, failed);
         }
     }
 

@@ -270,7 +270,7 @@ public final class Journal implements AutoCloseable {
             }
             Check.input(
                     lastIndexKept >= live.bounds().firstIndex() - 1,
-                    "cannot truncate behind index %s: the journal starts at %s",
+                    "cannot truncate after index %s: the journal starts at %s",
                     lastIndexKept,
                     live.bounds().firstIndex());
             forceLocked();

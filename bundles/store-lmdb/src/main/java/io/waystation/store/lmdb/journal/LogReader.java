@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
  * was written is damage only if the log still has it there. Thread-safe.
  */
 final class LogReader {
-    private static final String NOT_THERE = "no longer the frame written there";
+    private static final String NOT_THERE = "the frame has changed since it was written";
 
     private final LiveFiles live;
 

@@ -115,7 +115,7 @@ final class Opening {
             if (!found.isEmpty() && found.getLast().header.sequence() != sequence - 1) {
                 throw Damage.in(
                         folder.resolve(FileNames.live(sequence - 1)),
-                        "the file is missing; later ones are there");
+                        "the file is missing, but later files exist");
             }
             found.add(new LiveFile(file, headerOf(file, sequence, start)));
         }

@@ -53,7 +53,8 @@ final class Truncation {
         long offset = file.offsetOf(index);
         FrameHeader frame = reader.header(offset, file.framesEnd());
         if (frame == null || frame.index() != index) {
-            throw Damage.at(file.file.path(), offset, index, "no longer the frame written there");
+            throw Damage.at(
+                    file.file.path(), offset, index, "the frame has changed since it was written");
         }
         Tail kept = new Tail();
         kept.position = file.positionOf(index);

@@ -34,8 +34,7 @@ public final class SegmentCheck {
         try (SegmentView view = segment.read()) {
             SegmentMeta meta = view == null ? null : view.meta();
             if (meta == null) {
-                throw new WaystationException(
-                        Category.ERROR, "Segment " + folder + " holds nothing");
+                throw new WaystationException(Category.ERROR, "Segment " + folder + " is empty");
             }
             return new SegmentCheck(folder, meta);
         } finally {

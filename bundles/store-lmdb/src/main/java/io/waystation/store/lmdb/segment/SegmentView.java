@@ -166,7 +166,7 @@ public final class SegmentView implements AutoCloseable {
                 kind == FrameKind.RECORD ? record(table, ordinal) : table.payload(ordinal);
         ByteBuffer copy = ByteBuffer.allocate(payload.remaining()).put(payload).flip();
         if (kind == FrameKind.RECORD && !BatchRecord.of(copy).isIntact()) {
-            throw damaged("the record at " + table.position(ordinal) + " is not what was written");
+            throw damaged("the record at " + table.position(ordinal) + " is corrupt");
         }
         return new LogFrame(index, new Term(table.term(ordinal)), kind, copy);
     }

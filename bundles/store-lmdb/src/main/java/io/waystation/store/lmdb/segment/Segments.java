@@ -101,7 +101,7 @@ public final class Segments {
                     Category.FATAL,
                     "Segment "
                             + segment
-                            + " holds nothing: restore the store from a snapshot or from another"
+                            + " is empty: restore the store from a snapshot or from another"
                             + " replica");
         }
         return meta;

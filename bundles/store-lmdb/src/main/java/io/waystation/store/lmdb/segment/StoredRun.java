@@ -31,7 +31,7 @@ public final class StoredRun implements Run {
                 || (value.limit() - RunWriter.HEADER_LENGTH) % RunWriter.ENTRY_LENGTH != 0) {
             throw new WaystationException(
                     Category.ERROR,
-                    "The index of a queue is damaged behind offset " + SegmentKeys.second(key));
+                    "The index of a queue is damaged after offset " + SegmentKeys.second(key));
         }
         ByteBuffer copy = ByteBuffer.allocate(value.limit()).put(value).flip();
         return new StoredRun(SegmentKeys.second(key), copy);

@@ -91,7 +91,7 @@ public final class StateEnvironment {
         }
         if (meta == null) {
             throw new WaystationException(
-                    Category.FATAL, "The state in " + folder + " holds nothing: restore it");
+                    Category.FATAL, "The state in " + folder + " is empty: restore it");
         }
         return new StateEnvironment(folder, mapBytes, environment, meta);
     }
@@ -111,7 +111,7 @@ public final class StateEnvironment {
         try {
             DurableFiles.move(aside, folder);
         } catch (IOException failed) {
-            throw new WaystationException(Category.FATAL, "Cannot make " + folder, failed);
+            throw new WaystationException(Category.FATAL, "Cannot create " + folder, failed);
         }
     }
 
