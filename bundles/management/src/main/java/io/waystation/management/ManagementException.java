@@ -2,9 +2,6 @@ package io.waystation.management;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.List;
-import java.util.Optional;
-
 /** Why something was not done. The message is for people and holds nothing secret. */
 public final class ManagementException extends RuntimeException {
 
@@ -30,30 +27,16 @@ public final class ManagementException extends RuntimeException {
         FAILED
     }
 
-    /** A translatable message: a key of the console's texts and its arguments. */
-    public record Text(String key, List<String> arguments) {}
-
     private final Reason reason;
-    private final transient @Nullable Text text;
 
     public ManagementException(Reason reason, String message) {
         this(reason, message, null);
     }
 
     public ManagementException(Reason reason, String message, @Nullable Throwable cause) {
-        this(reason, message, cause, null);
-    }
 
-    ManagementException(
-            Reason reason, String message, @Nullable Throwable cause, @Nullable Text text) {
         super(message, cause);
         this.reason = reason;
-        this.text = text;
-    }
-
-    /** Returns the translatable form of the message, if it has one. */
-    public Optional<Text> text() {
-        return Optional.ofNullable(text);
     }
 
     /** Returns the standard NOT_FOUND error for a named object, such as a topic. */

@@ -3,12 +3,11 @@ package io.waystation.management;
 import io.waystation.management.ManagementException.Reason;
 
 import java.text.MessageFormat;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Common reasons for rejecting a user's request. The console translates each by the text key {@code
- * rejection.NAME}; the API and the audit log get the English message.
+ * Common reasons for rejecting a user's request. The console translates them by their English
+ * message.
  */
 public enum Rejection {
     ALREADY_EXISTS(Reason.CONFLICT, "The name {0} is already in use"),
@@ -48,11 +47,7 @@ public enum Rejection {
 
     /** Creates the exception, with the values of the message's placeholders. */
     public ManagementException exception(Object... arguments) {
-        List<String> values = Stream.of(arguments).map(String::valueOf).toList();
-        return new ManagementException(
-                reason,
-                MessageFormat.format(pattern, values.toArray()),
-                null,
-                new ManagementException.Text("rejection." + name(), values));
+        Object[] values = Stream.of(arguments).map(String::valueOf).toArray();
+        return new ManagementException(reason, MessageFormat.format(pattern, values));
     }
 }

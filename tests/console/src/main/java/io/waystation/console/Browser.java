@@ -50,7 +50,7 @@ final class Browser implements AutoCloseable {
             """
             window.told = [];
             new MutationObserver(() =>
-                document.querySelectorAll('vaadin-notification-card, .form-problem').forEach(card => {
+                document.querySelectorAll('vaadin-notification-card, .form-problem, [slot=error-message]').forEach(card => {
                   const text = card.textContent.trim();
                   if (text && !window.told.includes(text)) window.told.push(text);
                 })).observe(document, {childList: true, subtree: true, characterData: true});
@@ -114,6 +114,21 @@ final class Browser implements AutoCloseable {
                                         return [...row.children].map(cell => cell._content.textContent).join(' ').trim() || null;
                                         """,
                                         gridCss));
+    }
+
+    /** Clicks a column header, which cycles through ascending, descending and unsorted. */
+    void sort(String gridCss, String header) {
+        await(
+                        "the header " + header,
+                        () ->
+                                driver
+                                        .findElements(
+                                                By.cssSelector(gridCss + " vaadin-grid-sorter"))
+                                        .stream()
+                                        .filter(sorter -> sorter.getText().equals(header))
+                                        .findFirst()
+                                        .orElse(null))
+                .click();
     }
 
     /** Enters an instant, to the second, as the browser's local date and time. */

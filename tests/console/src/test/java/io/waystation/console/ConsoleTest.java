@@ -76,7 +76,7 @@ final class ConsoleTest {
                 "nobody can sign in yet");
         ConsoleNode.fillSetup(browser, "not-the-code");
         browser.click("#submit");
-        browser.seeText("#problem", "setup code is incorrect");
+        browser.seeText("#code", "setup code is incorrect");
 
         ConsoleNode.fillSetup(browser, node.setupCode());
         String before = browser.cookie("waystation-session");

@@ -191,6 +191,8 @@ final class OperatorTasksTest {
         List<String> faults = new ArrayList<>(tour("en"));
         browser.go("/");
         browser.see("#chart-MESSAGES_IN canvas");
+        browser.seeText("#resilience", "Does not survive the loss of a zone");
+        browser.seeTextGone("#health", "Healthy");
         browser.tallPicture("manual-overview");
         browser.click("#colours");
         browser.choose("#language", "中文");

@@ -69,7 +69,7 @@ final class SitesTest {
             browser.moveTo(west.url());
             ConsoleNode.setUp(browser, west.home());
             join(browser, token.substring(0, 40));
-            browser.seeText(".form-problem", "not a complete pairing token");
+            browser.seeText("#pair-token", "not a complete pairing token");
             join(browser, token);
             browser.seeTold("Configured as site west");
             west.restart(() -> {});

@@ -128,10 +128,25 @@ public abstract class ConsoleView extends VerticalLayout
 
     /** Runs an operation; if it fails, shows an error notification and returns false. */
     public final boolean attempt(Runnable work) {
-        return attempt(work, ConsoleView::showError);
+        return attempt(work, e -> showError(ErrorMessages.text(this, e)));
     }
 
-    final boolean attempt(Runnable work, Consumer<String> onError) {
+    /**
+     * Runs an operation; an error is shown at its field within {@code scope}, or else as a
+     * notification.
+     */
+    public final boolean attemptIn(Component scope, Runnable work) {
+        return attempt(
+                work,
+                e -> {
+                    if (ErrorMessages.showAtField(scope, e).isEmpty()) {
+                        showError(ErrorMessages.text(this, e));
+                    }
+                });
+    }
+
+    /** Runs an operation; if it fails, calls the handler and returns false. */
+    public final boolean attempt(Runnable work, Consumer<ManagementException> onError) {
         try {
             work.run();
             return true;
@@ -139,7 +154,7 @@ public abstract class ConsoleView extends VerticalLayout
             if (e.reason() == ManagementException.Reason.NOT_SIGNED_IN) {
                 CurrentUser.end();
             } else {
-                onError.accept(ErrorMessages.text(this, e));
+                onError.accept(e);
             }
             return false;
         }
@@ -165,13 +180,14 @@ public abstract class ConsoleView extends VerticalLayout
     /** The same with a handler for the error message. */
     public final void inBackground(Runnable work, Runnable then, Consumer<String> onError) {
         UI ui = UI.getCurrent();
+        Consumer<ManagementException> handler = e -> onError.accept(ErrorMessages.text(this, e));
         Thread unused =
                 Thread.ofVirtual()
                         .name("console-action")
                         .start(
                                 () -> {
                                     Runnable outcome = outcome(work, then);
-                                    ui.accessLater(() -> attempt(outcome, onError), () -> {}).run();
+                                    ui.accessLater(() -> attempt(outcome, handler), () -> {}).run();
                                 });
     }
 

@@ -1,10 +1,16 @@
 package io.waystation.webapp.ui;
 
 import com.vaadin.flow.component.Component;
+import com.vaadin.flow.component.HasValidation;
+import com.vaadin.flow.component.UI;
 
 import io.waystation.management.ManagementException;
 
-/** Formats management errors for display. */
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Shows server errors in the user's language and at their field. Callers hold the session lock. */
 public final class ErrorMessages {
 
     private ErrorMessages() {}
@@ -13,12 +19,53 @@ public final class ErrorMessages {
      * Returns the translated message, or the translated category followed by the English detail.
      */
     public static String text(Component view, ManagementException problem) {
-        return problem.text()
-                .map(text -> view.getTranslation(text.key(), text.arguments().toArray()))
-                .orElseGet(
-                        () ->
-                                view.getTranslation("problem." + problem.reason())
-                                        + " "
-                                        + problem.getMessage());
+        String text = translate(problem.getMessage());
+        return matches(problem).findAny().isPresent()
+                ? text
+                : view.getTranslation("problem." + problem.reason()) + " " + text;
+    }
+
+    /** Translates each line of a server message; an unknown line stays in English. */
+    public static String translate(String message) {
+        if (!Texts.isChinese(UI.getCurrent().getLocale())) {
+            return message;
+        }
+        return message.lines()
+                .map(line -> ErrorCatalog.find(line).map(ErrorCatalog.Match::chinese).orElse(line))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /**
+     * Shows the error at the field that caused it and returns that field, if it is in {@code
+     * scope}.
+     */
+    public static Optional<HasValidation> showAtField(
+            Component scope, ManagementException problem) {
+        Optional<HasValidation> field =
+                matches(problem)
+                        .flatMap(match -> match.fields().stream())
+                        .flatMap(id -> fields(scope, id))
+                        .findFirst();
+        field.ifPresent(found -> show(found, text(scope, problem)));
+        return field;
+    }
+
+    /** Marks a field as invalid. */
+    public static void show(HasValidation field, String message) {
+        field.setErrorMessage(message);
+        field.setInvalid(true);
+    }
+
+    private static Stream<ErrorCatalog.Match> matches(ManagementException problem) {
+        return problem.getMessage().lines().flatMap(line -> ErrorCatalog.find(line).stream());
+    }
+
+    private static Stream<HasValidation> fields(Component scope, String id) {
+        if (!scope.isVisible()) {
+            return Stream.empty();
+        }
+        return scope instanceof HasValidation field && scope.getId().equals(Optional.of(id))
+                ? Stream.of(field)
+                : scope.getChildren().flatMap(child -> fields(child, id));
     }
 }

@@ -13,6 +13,10 @@ import com.vaadin.flow.component.orderedlayout.VerticalLayout;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextArea;
 
+import io.waystation.management.ManagementException;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -24,6 +28,7 @@ public final class Form {
     private final VerticalLayout fields = new VerticalLayout();
     private final Div problem = new Div();
     private final List<Check> checks = new ArrayList<>();
+    private @Nullable HasValidation rejected;
 
     private record Check(HasValidation field, BooleanSupplier isValid, String message) {}
 
@@ -86,9 +91,19 @@ public final class Form {
 
     private void submit(Runnable work) {
         problem.setText("");
-        if (validate() && view.attempt(work, problem::setText)) {
+        if (rejected != null) {
+            rejected.setInvalid(false);
+        }
+        if (validate() && view.attempt(work, this::showError)) {
             dialog.close();
             view.attempt(view::refresh);
+        }
+    }
+
+    private void showError(ManagementException error) {
+        rejected = ErrorMessages.showAtField(fields, error).orElse(null);
+        if (rejected == null) {
+            problem.setText(ErrorMessages.text(view, error));
         }
     }
 
@@ -96,8 +111,7 @@ public final class Form {
         checks.forEach(check -> check.field.setInvalid(false));
         for (Check check : checks) {
             if (!check.field.isInvalid() && !check.isValid.getAsBoolean()) {
-                check.field.setErrorMessage(check.message);
-                check.field.setInvalid(true);
+                ErrorMessages.show(check.field, check.message);
             }
         }
         return checks.stream().noneMatch(check -> check.field.isInvalid());

@@ -85,7 +85,7 @@ public final class Texts implements I18NProvider {
         return isChinese(locale) ? Locale.SIMPLIFIED_CHINESE : Locale.ENGLISH;
     }
 
-    private static boolean isChinese(Locale locale) {
+    static boolean isChinese(Locale locale) {
         return locale.getLanguage().equals(Locale.CHINESE.getLanguage());
     }
 }

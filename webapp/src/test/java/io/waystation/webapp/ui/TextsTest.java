@@ -3,13 +3,9 @@ package io.waystation.webapp.ui;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.management.ManagementException;
-import io.waystation.management.Rejection;
-
 import org.junit.jupiter.api.Test;
 
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -32,18 +28,6 @@ final class TextsTest {
         Set<String> keys = new HashSet<>();
         for (String bundle : Texts.BUNDLES) {
             Texts.load(bundle).stringPropertyNames().forEach(key -> assertTrue(keys.add(key), key));
-        }
-    }
-
-    @Test
-    void everyRejectionHasTheSameEnglishTextAsInTheApi() {
-        for (Rejection rejection : Rejection.values()) {
-            ManagementException error = rejection.exception("a", "b");
-            assertEquals(
-                    error.getMessage() + ".",
-                    new Texts()
-                            .getTranslation(
-                                    error.text().orElseThrow().key(), Locale.ENGLISH, "a", "b"));
         }
     }
 

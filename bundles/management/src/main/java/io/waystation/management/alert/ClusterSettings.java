@@ -43,6 +43,21 @@ public final class ClusterSettings {
     }
 
     /**
+     * Validates a value without storing it.
+     *
+     * @throws ManagementException INVALID if the value is invalid
+     */
+    public void validate(Setting setting, String text) {
+        String unused =
+                context.read(
+                        SEE_SETTINGS,
+                        () -> {
+                            setting.check(text);
+                            return text;
+                        });
+    }
+
+    /**
      * Changes some of them, for all nodes.
      *
      * @param seen what they were when the operator looked

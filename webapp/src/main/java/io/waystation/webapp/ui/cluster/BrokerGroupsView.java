@@ -15,6 +15,7 @@ import io.waystation.management.cluster.UncleanElection;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.LiveView;
@@ -151,7 +152,7 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
     private String preview(HandOver handOver) {
         return handOver.isPossible()
                 ? getTranslation("brokerGroups.preview", handOver.from(), handOver.to())
-                : handOver.obstacle();
+                : ErrorMessages.translate(handOver.obstacle());
     }
 
     /** It can take ten seconds; whoever leaves the view meanwhile does not end it. */
@@ -189,7 +190,7 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
                         election.to(),
                         election.lostMax(),
                         election.lostHeard())
-                : election.obstacle();
+                : ErrorMessages.translate(election.obstacle());
     }
 
     private void electUnclean(String group, String node) {
@@ -236,7 +237,7 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
         return change.isPossible()
                 ? getTranslation(
                         key, change.group(), change.node(), String.join(", ", change.members()))
-                : change.obstacle();
+                : ErrorMessages.translate(change.obstacle());
     }
 
     private void addReplica(String group, String node) {

@@ -88,7 +88,8 @@ public final class ConfigurationView extends ConsoleView {
     }
 
     private Grid<Difference> differences(String id) {
-        Grid<Difference> grid = new DataGrid<>();
+        DataGrid<Difference> grid = new DataGrid<>();
+        grid.whenEmpty("configuration." + id + ".empty");
         grid.setId(id);
         grid.setAllRowsVisible(true);
         grid.addColumn(Difference::key).setHeader(getTranslation("configuration.key"));

@@ -19,6 +19,7 @@ import io.waystation.management.service.Operator;
 import io.waystation.management.setup.NodeSetup;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.LiveView;
@@ -133,7 +134,7 @@ public final class NodesView extends LiveView<List<Node>> {
         return handOver.isPossible()
                 ? getTranslation(
                         "nodes.drainHandsOver", handOver.group(), handOver.from(), handOver.to())
-                : handOver.obstacle();
+                : ErrorMessages.translate(handOver.obstacle());
     }
 
     /** It takes some seconds; the first group that was not handed over by then is told. */

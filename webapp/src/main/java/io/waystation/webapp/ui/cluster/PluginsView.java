@@ -45,11 +45,14 @@ public final class PluginsView extends ConsoleView {
     public PluginsView() {
         super("plugins.title");
         grid.setId("plugins");
-        grid.addColumn(Plugin::symbolicName).setHeader(getTranslation("plugins.name"));
-        grid.addColumn(Plugin::version).setHeader(getTranslation("plugins.version"));
-        grid.badge("plugins.state", PluginsView::state);
-        grid.addColumn(Plugin::file).setHeader(getTranslation("plugins.file"));
-        grid.addColumn(Plugin::sha256).setHeader("SHA-256");
+        grid.text("plugins.name", Plugin::symbolicName).setFlexGrow(0);
+        grid.text("plugins.version", Plugin::version).setFlexGrow(0);
+        grid.badge("plugins.state", PluginsView::state).setFlexGrow(0);
+        grid.addColumn(Plugin::file)
+                .setHeader(getTranslation("plugins.file"))
+                .setFlexGrow(4)
+                .setTooltipGenerator(Plugin::file);
+        grid.addColumn(Plugin::sha256).setHeader("SHA-256").setTooltipGenerator(Plugin::sha256);
         addToBar(button("refresh", this::refresh));
         action(Plugins.START_PLUGIN, "start-plugin", () -> withChosen(grid, this::start));
         action(Plugins.STOP_PLUGIN, "stop-plugin", () -> withChosen(grid, this::stop));

@@ -7,6 +7,7 @@ import com.vaadin.flow.component.textfield.TextField;
 import io.waystation.management.upgrade.Upgrade;
 import io.waystation.management.upgrade.Upgrades;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 
 import java.util.List;
@@ -26,7 +27,10 @@ final class UpgradeForm {
                                 view.getTranslation("upgrade.help", upgrade.supportedLevel())));
         preview.setId("preview");
         preview.addClassName("narrow");
-        upgrade.blockers().stream().map(Paragraph::new).forEach(preview::add);
+        upgrade.blockers().stream()
+                .map(ErrorMessages::translate)
+                .map(Paragraph::new)
+                .forEach(preview::add);
         TextField retired = new TextField(view.getTranslation("upgrade.retired"));
         retired.setVisible(!upgrade.nodes().stream().allMatch(Upgrade.Member::reachable));
         Runnable submit =

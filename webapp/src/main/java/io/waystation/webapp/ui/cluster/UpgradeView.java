@@ -15,6 +15,7 @@ import io.waystation.management.upgrade.RollingUpgrades;
 import io.waystation.management.upgrade.Upgrade;
 import io.waystation.management.upgrade.Upgrades;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
@@ -71,7 +72,10 @@ public final class UpgradeView extends LiveView<UpgradeView.State> {
                     colour.badge(getTranslation("rolling." + phase)),
                     new Paragraph(plan.progress().message()));
         }
-        plan.problems().stream().map(Paragraph::new).forEach(status::add);
+        plan.problems().stream()
+                .map(ErrorMessages::translate)
+                .map(Paragraph::new)
+                .forEach(status::add);
         grid.setItems(plan.nodes());
         start.setEnabled(phase != Phase.RUNNING);
         finalizeUpgrade.setEnabled(state.levels().needsFinalization());

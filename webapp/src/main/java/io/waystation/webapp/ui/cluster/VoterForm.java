@@ -8,6 +8,7 @@ import io.waystation.management.cluster.VoterChange;
 import io.waystation.management.cluster.Voters;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 
 import java.util.List;
@@ -68,6 +69,6 @@ record VoterForm(
         return change.obstacle().isEmpty()
                 ? view.getTranslation(
                         "voters.then", String.join(", ", change.voters()), change.mayFail())
-                : change.obstacle();
+                : ErrorMessages.translate(change.obstacle());
     }
 }

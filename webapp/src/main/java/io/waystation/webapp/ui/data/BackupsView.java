@@ -12,6 +12,7 @@ import io.waystation.management.backup.Backups;
 import io.waystation.management.backup.RestorePlan;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.LiveView;
@@ -21,6 +22,7 @@ import io.waystation.webapp.ui.RestartScreen;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.Status;
 
+import java.io.File;
 import java.util.List;
 
 /** Backups of this node: a new one, whether one is whole, and the way back to it. */
@@ -93,6 +95,13 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
         base.setHelperText(getTranslation("backups.baseHelp"));
         new Form(this, getTranslation("button.create-backup"))
                 .with(group, folder, base)
+                .require(folder)
+                .check(
+                        base,
+                        () ->
+                                base.getValue().isBlank()
+                                        || new File(base.getValue().strip()).isAbsolute(),
+                        "backups.existingHelp")
                 .open(
                         "button.create-backup",
                         () ->
@@ -153,7 +162,7 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
                                 Formats.time(planned.madeMs()),
                                 planned.bytes() / KIB)));
         if (!planned.obstacle().isEmpty()) {
-            preview.add(new Paragraph(planned.obstacle()));
+            preview.add(new Paragraph(ErrorMessages.translate(planned.obstacle())));
         } else {
             preview.add(
                     new Paragraph(getTranslation("restore.goes", planned.replacedBytes() / KIB)),

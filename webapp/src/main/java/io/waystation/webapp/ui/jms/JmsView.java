@@ -10,7 +10,6 @@ import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.function.ValueProvider;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.ManagementException;
 import io.waystation.management.jms.DestinationKind;
 import io.waystation.management.jms.JmsDestination;
 import io.waystation.management.jms.JmsManagement;
@@ -210,31 +209,28 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
             field("redeliveryDelayMs", chosen.redeliveryDelayMs())
         };
         TextField topic = field(JmsDestination.ROCKETMQ_TOPIC, chosen.rocketmqTopic());
-        new Form(this, chosen.name())
-                .with(numbers)
-                .with(topic)
-                .open(
-                        "button.save",
-                        () -> {
-                            Map<String, Object> settings = new HashMap<>();
-                            Stream.of(numbers)
-                                    .forEach(
-                                            each ->
-                                                    settings.put(
-                                                            each.getId().orElseThrow(),
-                                                            number(each)));
-                            settings.put(JmsDestination.ROCKETMQ_TOPIC, topic.getValue().strip());
-                            operator().jms().put(chosen.kind(), chosen.name(), settings);
-                        });
+        Form form = new Form(this, chosen.name()).with(numbers).with(topic);
+        for (TextField field : numbers) {
+            form.check(field, () -> number(field) >= 0, "messages.badOffset");
+        }
+        form.open(
+                "button.save",
+                () -> {
+                    Map<String, Object> settings = new HashMap<>();
+                    Stream.of(numbers)
+                            .forEach(
+                                    each -> settings.put(each.getId().orElseThrow(), number(each)));
+                    settings.put(JmsDestination.ROCKETMQ_TOPIC, topic.getValue().strip());
+                    operator().jms().put(chosen.kind(), chosen.name(), settings);
+                });
     }
 
-    private long number(TextField field) {
+    /** Returns -1 if the field does not hold a whole number. */
+    private static long number(TextField field) {
         try {
             return Long.parseLong(field.getValue().strip());
         } catch (NumberFormatException e) {
-            throw new ManagementException(
-                    ManagementException.Reason.INVALID,
-                    getTranslation("jms.notANumber", field.getLabel()));
+            return -1;
         }
     }
 
@@ -257,7 +253,7 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
         find.run();
         new Form(this, queue.name())
                 .wide()
-                .with(selector, button("find", find), messages)
+                .with(selector, button("find", () -> attemptIn(selector, find)), messages)
                 .open("button.jms-close", () -> {});
     }
 

@@ -4,6 +4,7 @@ import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.component.textfield.TextField;
 
+import io.waystation.management.connect.Topic;
 import io.waystation.management.messaging.MessageDraft;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
@@ -71,6 +72,11 @@ final class MessageForm {
                 .wide()
                 .with(names, properties, body)
                 .require(topic)
+                .check(
+                        topic,
+                        () -> Topic.isValidName(topic.getValue().strip()),
+                        "field.name",
+                        Topic.NAME_CHARS_MAX)
                 .check(
                         properties,
                         () ->

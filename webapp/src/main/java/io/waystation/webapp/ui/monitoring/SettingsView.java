@@ -14,11 +14,13 @@ import io.waystation.management.alert.Alarms;
 import io.waystation.management.alert.ClusterSettings;
 import io.waystation.management.alert.Setting;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 
 /** What is set for the consoles of all nodes: when there is an alarm, and who is told of it. */
 @Route(value = "settings", layout = MainLayout.class)
@@ -87,9 +89,24 @@ public final class SettingsView extends ConsoleView {
     private void save() {
         Map<Setting, String> wanted = new EnumMap<>(Setting.class);
         fields.forEach((setting, field) -> wanted.put(setting, field.getValue().strip()));
+        wanted.forEach(this::validate);
+        if (fields.values().stream().anyMatch(TextFieldBase::isInvalid)) {
+            tell(getTranslation("settings.invalid"));
+            return;
+        }
         operator().settings().change(seen, wanted);
         tell(getTranslation("settings.saved"));
         refresh();
+    }
+
+    private void validate(Setting setting, String text) {
+        TextFieldBase<?, String> field = Objects.requireNonNull(fields.get(setting));
+        field.setInvalid(false);
+        if (!text.equals(seen.get(setting))) {
+            attempt(
+                    () -> operator().settings().validate(setting, text),
+                    e -> ErrorMessages.show(field, ErrorMessages.text(this, e)));
+        }
     }
 
     private void test() {

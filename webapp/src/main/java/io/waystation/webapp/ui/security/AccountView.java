@@ -7,7 +7,10 @@ import com.vaadin.flow.component.textfield.PasswordField;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.MainLayout;
+
+import java.util.stream.Stream;
 
 /** One's own account: the password. */
 @Route(value = "account", layout = MainLayout.class)
@@ -33,7 +36,7 @@ public final class AccountView extends ConsoleView {
                         password,
                         again,
                         new Paragraph(getTranslation("account.help")),
-                        button("change-password", this::change));
+                        button("change-password", () -> attemptIn(this, this::change)));
         fields.addClassName("narrow");
         fields.setPadding(false);
         add(fields);
@@ -47,8 +50,9 @@ public final class AccountView extends ConsoleView {
     }
 
     private void change() {
+        Stream.of(old, password, again).forEach(field -> field.setInvalid(false));
         if (!password.getValue().equals(again.getValue())) {
-            tell(getTranslation("setup.different"));
+            ErrorMessages.show(again, getTranslation("setup.different"));
             return;
         }
         operator().changePassword(old.getValue(), password.getValue());

@@ -57,10 +57,10 @@ public final class AuditView extends ConsoleView {
         column("audit.node", Field.NODE, record -> record.node() + " #" + record.number(), "6rem");
         column("audit.who", Field.USER, AuditRecord::who, "5rem");
         column("audit.from", Field.SOURCE, AuditRecord::from, "7.5rem");
-        column("audit.action", Field.ACTION, AuditRecord::action, "10rem");
-        column("audit.target", Field.TARGET, AuditRecord::target, "7rem");
+        column("audit.action", Field.ACTION, AuditRecord::action, "12rem");
+        column("audit.target", Field.TARGET, AuditRecord::target, "8rem");
         column("audit.after", Field.REQUEST, AuditRecord::after, "7rem").setFlexGrow(4);
-        column("audit.result", Field.RESULT, AuditRecord::result, "7rem").setFlexGrow(2);
+        column("audit.result", Field.RESULT, AuditRecord::result, "5rem").setFlexGrow(2);
         grid.setEmptyStateText(getTranslation("grid.noMatch"));
         add(grid);
     }

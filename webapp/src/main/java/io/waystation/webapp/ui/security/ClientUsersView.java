@@ -56,6 +56,7 @@ public final class ClientUsersView extends ConsoleView {
         users.addColumn(user -> list(user, user.groups()))
                 .setHeader(getTranslation("groups.title"));
         clients.setId("clients");
+        clients.whenEmpty("clientUsers.noClients");
         clients.addColumn(SeenClient::id).setHeader(getTranslation("clientUsers.client"));
         clients.addColumn(SeenClient::address).setHeader(getTranslation("clientUsers.address"));
         clients.addColumn(SeenClient::accessKey).setHeader(getTranslation("clientUsers.accessKey"));

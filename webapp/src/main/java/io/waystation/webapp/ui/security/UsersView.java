@@ -14,6 +14,7 @@ import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
+import io.waystation.webapp.ui.Status;
 
 /** Who can sign in. */
 @Route(value = "users", layout = MainLayout.class)
@@ -35,8 +36,12 @@ public final class UsersView extends ConsoleView {
         grid.addColumn(User::name).setHeader(getTranslation("login.name"));
         grid.addColumn(user -> getTranslation("role." + user.role()))
                 .setHeader(getTranslation("users.role"));
-        grid.addColumn(user -> user.isLocked() ? getTranslation("users.locked") : "")
-                .setHeader(getTranslation("users.state"));
+        grid.badge(
+                "users.state",
+                user ->
+                        user.isLocked()
+                                ? Status.ERROR.badge(getTranslation("users.locked"))
+                                : Status.OK.badge(getTranslation("users.active")));
         action(Users.ADD_USER, "add-user", this::addUser);
         action(Users.CHANGE_ROLE, "change-role", () -> withChosen(grid, this::changeRole));
         action(Users.REMOVE_USER, "remove-user", () -> withChosen(grid, this::remove));

@@ -18,6 +18,8 @@ import io.waystation.management.service.Management;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.ErrorMessages;
 
+import java.util.stream.Stream;
+
 /** First start: whoever knows the node's code makes the administrator. */
 @Route("setup")
 public final class SetupView extends VerticalLayout
@@ -68,9 +70,10 @@ public final class SetupView extends VerticalLayout
     }
 
     private void setUp() {
+        problem.setText("");
+        Stream.of(code, name, password, again).forEach(field -> field.setInvalid(false));
         if (!password.getValue().equals(again.getValue())) {
-            again.setErrorMessage(getTranslation("setup.different"));
-            again.setInvalid(true);
+            ErrorMessages.show(again, getTranslation("setup.different"));
             return;
         }
         try {
@@ -84,10 +87,11 @@ public final class SetupView extends VerticalLayout
             boolean isAlone = CurrentUser.operator().setup().isAlone();
             getUI().ifPresent(ui -> ui.navigate(isAlone ? "guide" : "welcome"));
         } catch (ManagementException e) {
-            problem.setText(
-                    e.reason() == ManagementException.Reason.WRONG_SECRET
-                            ? getTranslation("setup.wrongCode")
-                            : ErrorMessages.text(this, e));
+            if (e.reason() == ManagementException.Reason.WRONG_SECRET) {
+                ErrorMessages.show(code, getTranslation("setup.wrongCode"));
+            } else if (ErrorMessages.showAtField(this, e).isEmpty()) {
+                problem.setText(ErrorMessages.text(this, e));
+            }
         }
     }
 

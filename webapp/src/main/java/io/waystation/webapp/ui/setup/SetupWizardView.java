@@ -16,8 +16,10 @@ import com.vaadin.flow.component.textfield.TextArea;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.ManagementException;
 import io.waystation.management.setup.NodeChoice;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.RestartScreen;
 
@@ -130,7 +132,23 @@ public final class SetupWizardView extends ConsoleView {
         return step == steps.size() - 1 && changes.isVisible();
     }
 
+    /** Advances, or returns to the step whose field was rejected. */
     private void next() {
+        try {
+            advance();
+        } catch (ManagementException e) {
+            for (int i = 0; i < steps.size(); i++) {
+                if (steps.get(i).stream()
+                        .anyMatch(field -> ErrorMessages.showAtField(field, e).isPresent())) {
+                    show(i);
+                    return;
+                }
+            }
+            throw e;
+        }
+    }
+
+    private void advance() {
         if (isWritten()) {
             security.apply(operator());
             operator().setup().apply(choice());

@@ -71,7 +71,7 @@ final class PlanDialog {
                     plan.steps().isEmpty()
                             ? new Paragraph(view.getTranslation("topology.nothing"))
                             : steps);
-            plan.obstacles().forEach(this::showProblem);
+            plan.obstacles().stream().map(ErrorMessages::translate).forEach(this::showProblem);
         } catch (ManagementException e) {
             showProblem(ErrorMessages.text(view, e));
         }

@@ -1,0 +1,90 @@
+package io.waystation.webapp.ui;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.management.Rejection;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+final class ErrorCatalogTest {
+    @Test
+    void translatesEveryRejection() {
+        for (Rejection rejection : Rejection.values()) {
+            assertTrue(
+                    ErrorCatalog.find(rejection.exception("a", "b").getMessage()).isPresent(),
+                    rejection::name);
+        }
+    }
+
+    @Test
+    void translatesNestedMessagesAndKeepsUserInput() {
+        String message =
+                assertThrows(
+                                IllegalArgumentException.class,
+                                () -> SettingsCatalog.find("node.id").orElseThrow().parse("$1 {0}"))
+                        .getMessage();
+        ErrorCatalog.Match match = ErrorCatalog.find(message).orElseThrow();
+        assertEquals("节点名称须为以字母或数字开头的 1 到 63 个字母、数字或字符 . - _，不能是“$1 {0}”", match.chinese());
+        assertTrue(match.fields().contains("node-name"));
+    }
+
+    @Test
+    void doesNotMatchUnknownMessages() {
+        for (String message :
+                List.of("", "x must be odd, not '2'", "node.id node.id", "a: ".repeat(10_000))) {
+            assertEquals(Optional.empty(), ErrorCatalog.find(message));
+        }
+    }
+
+    @Test
+    void everyTranslationUsesExactlyItsArguments() {
+        for (ErrorCatalog.Entry entry : ErrorCatalog.ENTRIES) {
+            for (int i = 0; i < 10; i++) {
+                assertEquals(
+                        i < entry.isNested().size(),
+                        entry.chinese().contains("{" + i + "}"),
+                        entry::chinese);
+            }
+        }
+    }
+
+    @Test
+    void everyMessageOccursInTheSources() throws IOException {
+        String sources = sources("../bundles") + sources("../plugins");
+        assertEquals(
+                List.of(),
+                ErrorCatalog.ENTRIES.stream()
+                        .flatMap(entry -> entry.literals().stream())
+                        .filter(text -> !sources.contains(text))
+                        .toList(),
+                "These messages were reworded; update errors.txt");
+    }
+
+    /** Returns the main sources with adjacent string literals joined. */
+    private static String sources(String directory) throws IOException {
+        StringBuilder text = new StringBuilder();
+        try (Stream<Path> modules = Files.list(Path.of(directory))) {
+            for (Path main :
+                    modules.map(module -> module.resolve("src/main/java"))
+                            .filter(Files::isDirectory)
+                            .toList()) {
+                try (Stream<Path> files = Files.walk(main)) {
+                    for (Path file : files.filter(Files::isRegularFile).toList()) {
+                        text.append(Files.readString(file).replaceAll("\"\\s+\\+ \"", ""));
+                    }
+                }
+            }
+        }
+        return text.toString();
+    }
+}
