@@ -26,7 +26,9 @@ public record HandOver(String group, String from, String to, String obstacle) {
                         .findFirst()
                         .orElse(null);
         if (replica == null) {
-            return name + "it has no replica of it; " + String.join(", ", group.members()) + " do";
+            return name
+                    + "it has no replica; the replicas are on "
+                    + String.join(", ", group.members());
         }
         if (group.knowledge() == BrokerGroup.Knowledge.ALONE) {
             return name + "no controller manages this group";
@@ -41,7 +43,9 @@ public record HandOver(String group, String from, String to, String obstacle) {
             return name + "its node is drained";
         }
         if (!replica.electable()) {
-            return name + "it is not in sync; " + String.join(", ", group.inSync()) + " are";
+            return name
+                    + "it is not in sync; the in-sync replicas are "
+                    + String.join(", ", group.inSync());
         }
         return replica.state() == Replica.State.SILENT ? name + "it does not respond" : "";
     }

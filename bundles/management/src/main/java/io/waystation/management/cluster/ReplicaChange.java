@@ -60,7 +60,7 @@ public record ReplicaChange(String group, String node, List<String> members, Str
 
     private static String obstacleOfRemoval(BrokerGroup group, String node) {
         if (!group.members().contains(node)) {
-            return "%s has no replica of %s; %s do"
+            return "%s has no replica of %s; the replicas are on %s"
                     .formatted(node, group.name(), String.join(", ", group.members()));
         }
         boolean isAnyLeft =

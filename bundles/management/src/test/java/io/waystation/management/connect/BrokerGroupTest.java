@@ -158,9 +158,13 @@ final class BrokerGroupTest {
         BrokerGroup group = group();
         assertTrue(HandOver.of(group, "n2").isPossible());
         assertEquals("n1", HandOver.of(group, "n2").from());
-        refused(group, "n3", "n3 cannot become master of g1: it is not in sync; n1, n2 are");
+        refused(
+                group,
+                "n3",
+                "n3 cannot become master of g1: it is not in sync; the in-sync replicas are n1,"
+                        + " n2");
         refused(group, "n1", "n1 is master of g1 already");
-        refused(group, "n9", "n9 cannot become master of g1: it has no replica of it");
+        refused(group, "n9", "n9 cannot become master of g1: it has no replica");
         BrokerGroup silent =
                 GroupReader.decided(record(Set.of(N1, N2)), List.of(said("n1", "master", 900)));
         refused(silent, "n2", "n2 cannot become master of g1: it does not respond");
@@ -176,7 +180,11 @@ final class BrokerGroupTest {
         assertEquals(List.of("n1", "n2", "n3"), group.members());
         assertTrue(HandOver.of(group, "n2").isPossible());
         refused(group, "n1", "n1 is master of g1 already");
-        refused(group, "n3", "n3 cannot become master of g1: it is not in sync; n1, n2 are");
+        refused(
+                group,
+                "n3",
+                "n3 cannot become master of g1: it is not in sync; the in-sync replicas are n1,"
+                        + " n2");
     }
 
     @Test
@@ -220,7 +228,7 @@ final class BrokerGroupTest {
                 "1 replicas of g1 would be in sync, but writes require minInSync=2",
                 ReplicaChange.removing(group(), "n1").obstacle());
         assertEquals(
-                "n9 has no replica of g1; n1, n2, n3 do",
+                "n9 has no replica of g1; the replicas are on n1, n2, n3",
                 ReplicaChange.removing(group(), "n9").obstacle());
         BrokerGroup alone =
                 GroupReader.decided(record(Set.of(N1)), List.of(said("n1", "master", 900)));
