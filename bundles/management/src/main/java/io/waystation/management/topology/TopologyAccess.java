@@ -100,12 +100,26 @@ public record TopologyAccess(
     /** Waits for a condition, or throws FAILED with the given message. */
     static void await(BooleanSupplier condition, String timeoutMessage) {
         long startNs = System.nanoTime();
-        while (!condition.getAsBoolean()) {
+        while (!holds(condition)) {
             if (System.nanoTime() - startNs > TIMEOUT_NS
                     || Thread.currentThread().isInterrupted()) {
                 throw new ManagementException(Reason.FAILED, timeoutMessage);
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
+        }
+    }
+
+    /** The change is already committed, so an election during a poll must not fail the action. */
+    private static boolean holds(BooleanSupplier condition) {
+        try {
+            return condition.getAsBoolean();
+        } catch (ManagementException e) {
+            if (e.reason() != Reason.FAILED) {
+                throw e;
+            }
+            return false;
+        } catch (io.waystation.client.WaystationException brokerUnavailable) {
+            return false;
         }
     }
 }
