@@ -3,14 +3,14 @@ package io.waystation.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.client.ClientOptions;
-import io.waystation.client.Waystation;
+import io.waystation.drill.api.LocalTrust;
 import io.waystation.system.drill.AcknowledgedMessages;
 import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.Prerequisites;
 import io.waystation.system.server.ServerKind;
-import io.waystation.wire.body.QueueData;
-import io.waystation.wire.body.TopicConfig;
+import io.waystation.wire.Credentials;
+import io.waystation.wire.net.TlsOptions;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -21,12 +21,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Takes three default nodes to three zones and three groups in a browser, replaces the first node
- * with a fourth and restarts all, under load and without editing a file.
+ * with a fourth and restarts all, under load and without editing a file. TLS and access control are
+ * on, as the wizard proposes.
  */
 @Tag("full")
 final class ClusterGrowthTest {
@@ -34,7 +36,7 @@ final class ClusterGrowthTest {
     private static final List<String> REMAINING = List.of("n2", "n3", "n4");
 
     @Test
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void growsAndReplacesItsFirstNodeWithoutLoss() throws Exception {
         Browser.assumeInstalled();
         Prerequisites.require(CommandLine.canRunApart(), "network namespaces are not available");
@@ -74,24 +76,17 @@ final class ClusterGrowthTest {
 
     private record Scenario(NamedHosts hosts, Browser browser) {
         void run() throws IOException {
-            found();
+            Optional<Credentials> keys = Optional.of(found());
             join("n2", "zone-b");
             join("n3", "zone-c");
-            try (Waystation client =
-                    Waystation.connect(ClientOptions.of(NamedHosts.nameServer("n1")))) {
-                client.admin()
-                        .putTopic(
-                                new TopicConfig(
-                                        "orders",
-                                        2,
-                                        2,
-                                        QueueData.PERM_READ | QueueData.PERM_WRITE,
-                                        false));
-            }
+            hosts.await("n1", "topic create orders --queues 2", _ -> true);
+            TlsOptions tls = LocalTrust.of(hosts.home("n1").resolve("data")).clientTls();
             try (AcknowledgedMessages messages =
                     new AcknowledgedMessages(
                             NamedHosts.nameServer("n1") + ";" + NamedHosts.nameServer("n2"),
-                            "orders")) {
+                            "orders",
+                            servers ->
+                                    ClientOptions.of(servers).tls(tls).credentials(() -> keys))) {
                 grow();
                 GROUPS.forEach(messages::awaitMoreIn);
                 replaceFirstNode();
@@ -121,13 +116,19 @@ final class ClusterGrowthTest {
             }
         }
 
-        private void found() throws IOException {
+        /** Returns the application keys that the wizard shows. */
+        private Credentials found() throws IOException {
             beginWizard("n1", "zone-a");
             browser.click("#next");
             browser.click("#strategy vaadin-radio-button:nth-of-type(2)");
-            finishWizard();
+            showChanges();
+            Path keys =
+                    Files.writeString(
+                            hosts.home("n1").resolveSibling("keys"), browser.text("#first-keys"));
+            browser.click("#next");
             browser.seePath("/welcome");
             hosts.await("n1", "cluster topology", topology -> topology.path("groups").size() == 1);
+            return Credentials.read(keys);
         }
 
         private void join(String node, String zone) throws IOException {
@@ -136,7 +137,8 @@ final class ClusterGrowthTest {
             String token = browser.areaText("#invitation");
             beginWizard(node, zone);
             browser.typeArea("#invitation", token);
-            finishWizard();
+            showChanges();
+            browser.click("#next");
             hosts.await(
                     "n1",
                     "cluster topology",
@@ -154,10 +156,9 @@ final class ClusterGrowthTest {
             browser.type("#node-address", NamedHosts.hostName(node));
         }
 
-        private void finishWizard() {
+        private void showChanges() {
             browser.click("#next");
             browser.seeText("#changes", "cluster.nodes = ");
-            browser.click("#next");
         }
 
         private void grow() {

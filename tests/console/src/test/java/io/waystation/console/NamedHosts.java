@@ -83,7 +83,11 @@ final class NamedHosts implements AutoCloseable {
                             .redirectErrorStream(true)
                             .redirectOutput(output(node).toFile());
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-            builder.environment().put("JAVA_TOOL_OPTIONS", "-D" + HOSTS_FILE + "=" + hostsFile);
+            // The nodes are short-lived, so the optimizing compiler would only cost CPU time.
+            builder.environment()
+                    .put(
+                            "JAVA_TOOL_OPTIONS",
+                            "-XX:TieredStopAtLevel=1 -D" + HOSTS_FILE + "=" + hostsFile);
             processes.put(node, builder.start());
         }
         for (String node : nodes) {
