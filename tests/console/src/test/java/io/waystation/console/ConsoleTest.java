@@ -292,16 +292,16 @@ final class ConsoleTest {
     void createsAndRevokesAnApiToken() {
         browser.go("/tokens");
         browser.click("#create-token");
-        browser.type("#token-name", "scraper");
+        browser.type("#token-name", "prometheus");
         browser.click("#submit");
         assertTrue(browser.areaText("#token-secret").startsWith("wst_"));
         browser.click("#submit");
         browser.seeGone("#token-secret");
 
-        browser.clickCell("#tokens", "scraper");
+        browser.clickCell("#tokens", "prometheus");
         browser.click("#revoke-token");
         browser.click("#confirm");
-        browser.seeTextGone("#tokens", "scraper");
+        browser.seeTextGone("#tokens", "prometheus");
     }
 
     @Test
