@@ -18,11 +18,19 @@ import java.util.Objects;
 final class ConsumerState {
     private static final String NOBODY = "";
 
+    /** Stands for the first offset of a queue, which retention decides. */
+    private static final long QUEUE_START = -2;
+
     private final Promises promises;
     private final Map<Key, List<Long>> offsets = new HashMap<>();
     private final Map<Key, List<String>> owners = new HashMap<>();
 
-    private record Key(String group, long queue) {}
+    private record Key(String group, long queue) {
+        boolean hasSameGroupAndTopic(Key other) {
+            return group.equals(other.group)
+                    && queue >>> Integer.SIZE == other.queue >>> Integer.SIZE;
+        }
+    }
 
     ConsumerState(Promises promises) {
         this.promises = promises;
@@ -62,12 +70,31 @@ final class ConsumerState {
                         "delete group " + group, checkOffsets(engine, asked), refusal -> {}));
     }
 
+    /** A topic may grow, which gives its consumer groups an offset in each added queue. */
+    void allowStartInAddedQueues() {
+        List<Key> consumed =
+                offsets.entrySet().stream()
+                        .filter(each -> each.getValue().getLast() >= 0)
+                        .map(Map.Entry::getKey)
+                        .toList();
+        offsets.forEach(
+                (key, asked) -> {
+                    if (asked.getLast() == -1
+                            && consumed.stream().anyMatch(key::hasSameGroupAndTopic)) {
+                        asked.add(QUEUE_START);
+                    }
+                });
+    }
+
     private Runnable checkOffsets(GroupEngine engine, Map<Key, Integer> asked) {
         return () ->
                 asked.forEach(
                         (key, since) -> {
                             long seen = engine.view().offset(key.group(), key.queue());
-                            checkAsked(offsets, key, since, seen);
+                            if (Objects.requireNonNull(offsets.get(key)).lastIndexOf(QUEUE_START)
+                                    < since) {
+                                checkAsked(offsets, key, since, seen);
+                            }
                         });
     }
 

@@ -139,6 +139,7 @@ final class Workload {
         int permissions = random.nextInt(8) == 0 ? 4 : 6;
         TopicSettings settings =
                 new TopicSettings(name, 0, queues, queues, permissions, 0, random.nextBoolean());
+        consumers.allowStartInAddedQueues();
         engine.putTopic(settings, reply("put topic " + name));
     }
 
