@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -39,8 +38,6 @@ public final class BrokerGroups {
 
     /** More than a replica takes that gives its mastership to one that is in sync. */
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(5);
-
-    private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ActionContext context;
     private final GroupReader reader;
@@ -284,14 +281,9 @@ public final class BrokerGroups {
     }
 
     private BrokerGroup await(String group, Predicate<BrokerGroup> isDone, String otherwise) {
-        long startNs = System.nanoTime();
-        BrokerGroup now = current(group);
-        while (!isDone.test(now)) {
-            if (System.nanoTime() - startNs > CHANGE_NS_MAX || Thread.interrupted()) {
-                throw new ManagementException(Reason.FAILED, otherwise);
-            }
-            LockSupport.parkNanos(LOOK_AGAIN_NS);
-            now = current(group);
+        BrokerGroup now = Polling.until(() -> current(group), isDone, CHANGE_NS_MAX);
+        if (!isDone.test(now)) {
+            throw new ManagementException(Reason.FAILED, otherwise);
         }
         return now;
     }

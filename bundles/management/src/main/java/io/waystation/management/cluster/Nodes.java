@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -42,8 +41,6 @@ public final class Nodes {
 
     /** More than the controller takes for two tries at each group. */
     private static final long DRAIN_NS_MAX = TimeUnit.SECONDS.toNanos(10);
-
-    private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ActionContext context;
     private final GroupReader reader;
@@ -240,13 +237,7 @@ public final class Nodes {
     }
 
     private List<HandOver> awaitDrained(List<HandOver> planned, String node) {
-        long startNs = System.nanoTime();
-        List<String> left = mastered(node);
-        while (!left.isEmpty() && System.nanoTime() - startNs < DRAIN_NS_MAX) {
-            LockSupport.parkNanos(LOOK_AGAIN_NS);
-            left = mastered(node);
-        }
-        List<String> stay = left;
+        List<String> stay = Polling.until(() -> mastered(node), List::isEmpty, DRAIN_NS_MAX);
         return planned.stream()
                 .map(each -> stay.contains(each.group()) ? late(each) : each)
                 .toList();

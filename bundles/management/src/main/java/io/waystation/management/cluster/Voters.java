@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -34,8 +33,6 @@ public final class Voters {
 
     /** Each voter more or less takes two or three seconds. */
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(30);
-
-    private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ActionContext context;
     private final Controller controller;
@@ -159,11 +156,7 @@ public final class Voters {
         configuration.changeFor(
                 view, Configuration.VOTERS, Optional.of(String.join("+", planned.voters())));
         Set<String> wanted = new TreeSet<>(planned.voters());
-        long startNs = System.nanoTime();
-        while (!voting(view).equals(wanted) && System.nanoTime() - startNs < CHANGE_NS_MAX) {
-            LockSupport.parkNanos(LOOK_AGAIN_NS);
-            view = view();
-        }
+        view = Polling.until(this::view, now -> voting(now).equals(wanted), CHANGE_NS_MAX);
         if (!voting(view).equals(wanted)) {
             throw new ManagementException(
                     Reason.FAILED,

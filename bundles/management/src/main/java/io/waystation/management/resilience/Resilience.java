@@ -12,6 +12,7 @@ import io.waystation.management.Role;
 import io.waystation.management.cluster.HandOver;
 import io.waystation.management.cluster.MasterBalance;
 import io.waystation.management.cluster.Nodes;
+import io.waystation.management.cluster.Polling;
 import io.waystation.management.config.ClusterConfiguration;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Checks and repairs the resilience of the cluster on behalf of one user. Thread-safe. */
 public final class Resilience {
@@ -29,7 +29,6 @@ public final class Resilience {
             Action.of("REPAIR_CLUSTER", Role.OPERATOR).previewedBy(Role.VIEWER);
 
     private static final long REQUEST_NS_MAX = TimeUnit.SECONDS.toNanos(20);
-    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final ActionContext context;
     private final LayoutReader reader;
@@ -108,29 +107,30 @@ public final class Resilience {
         return context.apply(
                 REPAIR_CLUSTER,
                 new Change("cluster", "", belowMinZones),
-                () -> apply(belowMinZones));
+                () ->
+                        Polling.until(
+                                () -> advance(belowMinZones),
+                                plan -> plan.steps().isEmpty(),
+                                REQUEST_NS_MAX));
     }
 
-    private RepairPlan apply(String belowMinZones) {
-        long startNs = System.nanoTime();
-        while (true) {
-            GroupReader.Reading reading = reader.readGroups();
-            Repair repair = compute(reading, belowMinZones);
-            RepairPlan plan = plan(repair, belowMinZones);
-            if (!plan.obstacle().isEmpty()) {
-                throw new ManagementException(Reason.CONFLICT, plan.obstacle());
-            }
-            if (plan.steps().isEmpty() || System.nanoTime() - startNs > REQUEST_NS_MAX) {
-                return plan;
-            }
-            if (plan.steps().size() == repair.handOvers().size()) {
-                nodes.balance(_ -> {});
-            } else {
-                configuration.changeFor(
-                        Objects.requireNonNull(reading.view()), repair.dueChanges());
-            }
-            LockSupport.parkNanos(POLL_NS);
+    /** Starts the steps that are due, and returns the plan as it was before them. */
+    private RepairPlan advance(String belowMinZones) {
+        GroupReader.Reading reading = reader.readGroups();
+        Repair repair = compute(reading, belowMinZones);
+        RepairPlan plan = plan(repair, belowMinZones);
+        if (!plan.obstacle().isEmpty()) {
+            throw new ManagementException(Reason.CONFLICT, plan.obstacle());
         }
+        if (plan.steps().isEmpty()) {
+            return plan;
+        }
+        if (plan.steps().size() == repair.handOvers().size()) {
+            nodes.balance(_ -> {});
+        } else {
+            configuration.changeFor(Objects.requireNonNull(reading.view()), repair.dueChanges());
+        }
+        return plan;
     }
 
     private Repair compute(GroupReader.Reading reading, String belowMinZones) {

@@ -6,6 +6,7 @@ import io.waystation.controller.TopologyChange;
 import io.waystation.management.ActionContext;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.cluster.Polling;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.state.Controller;
@@ -17,7 +18,6 @@ import io.waystation.spi.topology.NodeInfo;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -25,7 +25,6 @@ import java.util.function.Supplier;
 public record TopologyAccess(
         ActionContext context, Controller controller, NodeCalls calls, GroupReader reader) {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(45);
-    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     ControllerState state() {
         ControllerView view =
@@ -99,27 +98,8 @@ public record TopologyAccess(
 
     /** Waits for a condition, or throws FAILED with the given message. */
     static void await(BooleanSupplier condition, String timeoutMessage) {
-        long startNs = System.nanoTime();
-        while (!holds(condition)) {
-            if (System.nanoTime() - startNs > TIMEOUT_NS
-                    || Thread.currentThread().isInterrupted()) {
-                throw new ManagementException(Reason.FAILED, timeoutMessage);
-            }
-            LockSupport.parkNanos(POLL_INTERVAL_NS);
-        }
-    }
-
-    /** The change is already committed, so an election during a poll must not fail the action. */
-    private static boolean holds(BooleanSupplier condition) {
-        try {
-            return condition.getAsBoolean();
-        } catch (ManagementException e) {
-            if (e.reason() != Reason.FAILED) {
-                throw e;
-            }
-            return false;
-        } catch (io.waystation.client.WaystationException brokerUnavailable) {
-            return false;
+        if (!Polling.until(condition::getAsBoolean, holds -> holds, TIMEOUT_NS)) {
+            throw new ManagementException(Reason.FAILED, timeoutMessage);
         }
     }
 }
