@@ -192,7 +192,7 @@ final class OperatorTasksTest {
         browser.go("/");
         browser.see("#chart-MESSAGES_IN canvas");
         browser.seeText("#resilience", "Does not survive the loss of a zone");
-        browser.seeTextGone("#health", "Healthy");
+        browser.until("a warning", () -> browser.text("#health").matches(".*at risk|Degraded"));
         browser.tallPicture("manual-overview");
         browser.click("#colours");
         browser.choose("#language", "中文");
