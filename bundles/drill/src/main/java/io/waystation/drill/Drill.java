@@ -338,6 +338,9 @@ public final class Drill {
                                 history.quarantined())
                         .with(Violation.ELECTED, elections)
                         .with(Violation.SILENT, silences)
+                        .with(
+                                Violation.LOSS_ABOVE_LIMIT,
+                                sites == null ? List.of() : sites.lossesAboveLimit())
                         .with(Violation.STATES_DIFFER, differences);
         return new DrillReport(options, verdict, stops, longest, failed);
     }

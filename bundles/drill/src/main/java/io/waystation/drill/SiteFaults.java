@@ -4,13 +4,17 @@ import io.waystation.drill.api.ApiException;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.Patience;
 import io.waystation.drill.cluster.SiteControl;
+import io.waystation.spi.settings.Setting;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
@@ -18,6 +22,8 @@ import java.util.function.Supplier;
 final class SiteFaults {
     /** Longer than the site lease, so that a wrong failover has time to happen. */
     private static final Duration HARMLESS_CUT = Duration.ofSeconds(15);
+
+    private static final String LIMIT = "dr.lag.bytesMax";
 
     private final LocalCluster cluster;
     private final SiteControl sites;
@@ -43,7 +49,7 @@ final class SiteFaults {
         switch (fault) {
             case LINK_CUT -> sites.cutLink();
             case WITNESS_CUT -> sites.cutWitness(primary);
-            case SITE_KILL -> sites.nodes(primary).forEach(cluster::kill);
+            case SITE_KILL -> cluster.killAll(sites.nodes(primary));
             case SITE_CUT -> {
                 sites.cutLink();
                 sites.cutWitness(primary);
@@ -103,6 +109,26 @@ final class SiteFaults {
                     });
         }
         return found;
+    }
+
+    /** Describes each failover that lost more of a group's log than the recovery-point limit. */
+    List<String> lossesAboveLimit() {
+        Map<String, Long> losses = new TreeMap<>();
+        lostSites.forEach(site -> losses.putAll(sites.quarantinedBytes(site)));
+        patience.say("bytes lost, by quarantined tail: " + losses);
+        return aboveLimit(losses, cluster.plan().settings());
+    }
+
+    static List<String> aboveLimit(Map<String, Long> losses, Map<String, String> settings) {
+        Setting setting = SettingsCatalog.find(LIMIT).orElseThrow();
+        long limit = ((Number) setting.valueIn(settings)).longValue();
+        return losses.entrySet().stream()
+                .filter(loss -> loss.getValue() > limit)
+                .map(
+                        loss ->
+                                "%s has %d bytes; the limit is %d"
+                                        .formatted(loss.getKey(), loss.getValue(), limit))
+                .toList();
     }
 
     private static boolean movesPrimary(Fault fault) {

@@ -11,7 +11,8 @@ public enum Violation {
     NEVER_RECEIVED("acknowledged but never delivered"),
     ELECTED("unnecessary election after a stall"),
     SILENT("name server without routes during a partition"),
-    STATES_DIFFER("replicas with diverged offsets, timers, half messages or settings");
+    STATES_DIFFER("replicas with diverged offsets, timers, half messages or settings"),
+    LOSS_ABOVE_LIMIT("automatic site failover that lost more than dr.lag.bytesMax");
 
     private final String text;
 

@@ -6,6 +6,7 @@ import io.waystation.drill.api.ApiClient;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -87,6 +88,21 @@ public final class SiteControl implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Returns the size in bytes of each quarantined tail of a site, by node and id. */
+    public Map<String, Long> quarantinedBytes(String site) {
+        Map<String, Long> sizes = new TreeMap<>();
+        for (String node : nodes(site)) {
+            try (ApiClient api = cluster.node(node).api(cluster.plan())) {
+                for (JsonNode tail : api.get("/quarantine")) {
+                    sizes.put(
+                            node + "/" + tail.required("id").asText(),
+                            tail.required("bytes").asLong());
+                }
+            }
+        }
+        return sizes;
     }
 
     private ApiClient api(String site) {

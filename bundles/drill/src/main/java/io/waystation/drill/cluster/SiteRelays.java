@@ -3,6 +3,7 @@ package io.waystation.drill.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
  * line. Not thread-safe.
  */
 final class SiteRelays implements AutoCloseable {
-    private static final long DELAY_MS = 50;
+    private static final Duration LATENCY = Duration.ofMillis(50);
 
     private final Map<Route, TcpRelay> relays = new HashMap<>();
 
@@ -48,8 +49,7 @@ final class SiteRelays implements AutoCloseable {
     private TcpRelay relay(Route route) throws IOException {
         TcpRelay relay = relays.get(route);
         if (relay == null) {
-            relay = new TcpRelay(route.port);
-            relay.delay(DELAY_MS);
+            relay = new TcpRelay(route.port, LATENCY);
             relays.put(route, relay);
         }
         return relay;

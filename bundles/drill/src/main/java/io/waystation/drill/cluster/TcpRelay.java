@@ -1,12 +1,12 @@
 package io.waystation.drill.cluster;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
  * Thread-safe; a virtual thread for each direction of a connection.
  */
 public final class TcpRelay implements AutoCloseable {
-    private static final int CHUNK_BYTES = 64 << 10;
 
     /** A way through the relay. */
     public enum Direction {
@@ -36,6 +35,7 @@ public final class TcpRelay implements AutoCloseable {
 
     private final ServerSocket port;
     private final InetSocketAddress target;
+    private final Duration latency;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
     // Guarded by this.
@@ -46,6 +46,15 @@ public final class TcpRelay implements AutoCloseable {
      * @param target what the port stands for; a port on loopback
      */
     public TcpRelay(int target) throws IOException {
+        this(target, Duration.ZERO);
+    }
+
+    /**
+     * Creates a relay with a latency in each direction, which unlike {@link #delay} does not limit
+     * throughput.
+     */
+    public TcpRelay(int target, Duration latency) throws IOException {
+        this.latency = latency;
         this.target = new InetSocketAddress(InetAddress.getLoopbackAddress(), target);
         port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().name("relay").start(this::accept);
@@ -104,15 +113,11 @@ public final class TcpRelay implements AutoCloseable {
     }
 
     private void pump(Socket from, Socket to, Direction direction) {
-        try {
+        try (DelayLine line = new DelayLine(from.getInputStream(), latency)) {
             from.setTcpNoDelay(true);
-            InputStream in = from.getInputStream();
-            byte[] chunk = new byte[CHUNK_BYTES];
-            int read = in.read(chunk);
-            while (read >= 0) {
+            for (byte[] chunk = line.next(); chunk.length > 0; chunk = line.next()) {
                 awaitPassage(direction);
-                to.getOutputStream().write(chunk, 0, read);
-                read = in.read(chunk);
+                to.getOutputStream().write(chunk);
             }
             awaitPassage(direction);
             to.shutdownOutput();

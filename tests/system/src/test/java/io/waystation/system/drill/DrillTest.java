@@ -55,19 +55,36 @@ final class DrillTest {
         check("raft", "kill-master,kill", 2, false);
     }
 
+    /** Two switchovers and one lost or isolated site; ten of each in the full tier. */
+    @Test
+    void whatSiteFaultsLoseIsInQuarantine() throws Exception {
+        checkSites(
+                "switchover,site-cut,switchover,site-kill,site-cut,switchover,site-kill,switchover",
+                Boolean.getBoolean("waystation.full") ? 20 : 3);
+    }
+
     @Test
     @Tag("full")
-    void whatSiteFaultsLoseIsInQuarantine() throws Exception {
+    void losingOnlyTheLinkOrTheWitnessCausesNoSiteFailover() throws Exception {
+        checkSites("link-cut,witness-cut", 2);
+    }
+
+    private static void checkSites(String faults, int rounds) throws Exception {
         JsonNode report =
                 drill(
                         false,
                         "--nodes=1",
                         "--strategy=single",
                         "--rate=40",
-                        "--faults=switchover,site-cut,site-kill,link-cut,witness-cut",
-                        "--rounds=5");
-        assertEquals(5, report.get("stops").size());
-        assertEquals(0, report.at("/violations/lost").asLong(), report::toPrettyString);
+                        "--faults=" + faults,
+                        "--rounds=" + rounds);
+
+        assertEquals(rounds, report.get("stops").size());
+        assertEquals(0, report.requiredAt("/violations/lost").asLong(), report::toPrettyString);
+        assertEquals(
+                0,
+                report.requiredAt("/violations/loss_above_limit").asLong(),
+                report::toPrettyString);
     }
 
     @Tag("full")
