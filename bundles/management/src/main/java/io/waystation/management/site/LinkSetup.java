@@ -22,6 +22,8 @@ public record LinkSetup(LocalSettings settings, Path data) {
             new NodeCall<>("dr.describe", String.class, Description.class);
     static final NodeCall<Assignment, Description> CONFIGURE =
             new NodeCall<>("dr.configure", Assignment.class, Description.class);
+    static final NodeCall<String, String> PUBLIC_KEY =
+            new NodeCall<>("dr.publicKey", String.class, String.class);
     static final String WITNESS = "witness";
 
     private static final String KEY_STORE = "etc/dr-link.p12";
@@ -36,12 +38,14 @@ public record LinkSetup(LocalSettings settings, Path data) {
     public record Description(String cluster, String site, String address) {}
 
     /** Makes a node part of a site. */
-    public record Assignment(String site, PairingToken token) {}
+    record Assignment(String site, TokenCipher.Sealed token) {}
 
     /** Serves the calls of the node that pairs the site. */
     public void serve(NodeCalls calls) {
         calls.serve(DESCRIBE, _ -> describe());
-        calls.serve(CONFIGURE, this::configure);
+        TokenCipher cipher = new TokenCipher();
+        calls.serve(PUBLIC_KEY, _ -> cipher.publicKey());
+        calls.serve(CONFIGURE, assignment -> configure(assignment, cipher));
     }
 
     private Description describe() {
@@ -55,8 +59,8 @@ public record LinkSetup(LocalSettings settings, Path data) {
                         + all.get("dr.port"));
     }
 
-    private synchronized Description configure(Assignment assignment) {
-        PairingToken token = assignment.token;
+    private synchronized Description configure(Assignment assignment, TokenCipher cipher) {
+        PairingToken token = PairingToken.parse(cipher.open(assignment.token));
         Map<String, String> changes =
                 new TreeMap<>(
                         Map.of(

@@ -171,10 +171,12 @@ public final class SitePairing {
 
     private JoinedSite configure(String site, PairingToken token) {
         List<String> all = nodes.get().stream().sorted().toList();
-        all.forEach(
-                node ->
-                        calls.call(
-                                node, LinkSetup.CONFIGURE, new LinkSetup.Assignment(site, token)));
+        for (String node : all) {
+            TokenCipher.Sealed sealed =
+                    TokenCipher.seal(token.encode(), calls.call(node, LinkSetup.PUBLIC_KEY, site));
+            LinkSetup.Description unused =
+                    calls.call(node, LinkSetup.CONFIGURE, new LinkSetup.Assignment(site, sealed));
+        }
         return new JoinedSite(site, all);
     }
 
