@@ -6,24 +6,54 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.replication.KeptMessage;
 import io.waystation.spi.replication.KeptMessage.Kind;
+import io.waystation.wire.message.StoredMessage;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
-/** Finds the messages in a record, whether or not it is ever applied. Stateless. */
+/** Finds the messages in the records of a log tail, applied or not. Not thread-safe. */
 public final class RecordMessages {
     /** Of the system flag in a stored message. */
     private static final int SYSTEM_FLAG_AT = 36;
 
-    private RecordMessages() {}
+    private final Set<Long> recalled = new HashSet<>();
+    private long start = Long.MAX_VALUE;
+
+    /** Notes a record's recalls. Call it for all records of the tail before reading any. */
+    public void survey(BatchRecord record) {
+        start = Math.min(start, record.position());
+        boolean isAfterMessage = false;
+        for (BatchRecord.Entries entries = record.entries(); entries.next(); ) {
+            if (entries.kind() == EntryKind.TIMER_END
+                    && !isDelivery(record, entries, isAfterMessage)) {
+                recalled.add(endedPosition(entries));
+            }
+            isAfterMessage = entries.kind() == EntryKind.MESSAGE;
+        }
+    }
+
+    /**
+     * A delivered message directly precedes the end of its timer; a recall comes before the due
+     * time.
+     */
+    private static boolean isDelivery(
+            BatchRecord record, BatchRecord.Entries end, boolean isAfterMessage) {
+        return isAfterMessage && end.body().getLong() <= record.storeTimeMs();
+    }
+
+    private static long endedPosition(BatchRecord.Entries end) {
+        return end.body().slice().getLong(Long.BYTES);
+    }
 
     /**
      * In their order; their bytes are those of the record.
      *
      * @param term of the record's frame
      */
-    public static List<KeptMessage> of(Term term, BatchRecord record) {
+    public List<KeptMessage> read(Term term, BatchRecord record) {
         List<KeptMessage> messages = new ArrayList<>();
         boolean isAfterMessage = false;
         BatchRecord.Entries entries = record.entries();
@@ -31,14 +61,17 @@ public final class RecordMessages {
             switch (entries.kind()) {
                 case EntryKind.MESSAGE -> {
                     ByteBuffer message = MessageEntry.message(entries.entry());
-                    messages.add(new KeptMessage(kind(message), term, message));
+                    messages.add(enqueued(term, message));
                 }
-                case EntryKind.TIMER -> messages.add(waiting(Kind.DELAYED, term, entries.body()));
-                case EntryKind.HALF -> messages.add(waiting(Kind.HALF, term, entries.body()));
+                case EntryKind.TIMER -> messages.add(scheduled(term, entries));
+                case EntryKind.HALF ->
+                        messages.add(
+                                new KeptMessage(
+                                        Kind.HALF,
+                                        term,
+                                        new PendingMessage(entries.body()).message()));
                 case EntryKind.TIMER_END -> {
-                    // What is delivered stands right before the end of its wait; a recall, which
-                    // comes before the time, belongs to no message.
-                    if (isAfterMessage && entries.body().getLong() <= record.storeTimeMs()) {
+                    if (isDelivery(record, entries, isAfterMessage)) {
                         KeptMessage last = messages.removeLast();
                         messages.add(new KeptMessage(Kind.DELIVERED, term, last.message()));
                     }
@@ -57,7 +90,24 @@ public final class RecordMessages {
         return isCommitted ? Kind.DELIVERED : Kind.SENT;
     }
 
-    private static KeptMessage waiting(Kind kind, Term term, ByteBuffer body) {
-        return new KeptMessage(kind, term, new PendingMessage(body).message());
+    /** The new master resolves a transaction itself if the half message precedes the tail. */
+    private KeptMessage enqueued(Term term, ByteBuffer message) {
+        Kind kind = kind(message);
+        boolean isLost =
+                kind == Kind.SENT
+                        || new StoredMessage()
+                                        .wrap(message, message.position())
+                                        .preparedTransactionOffset()
+                                >= start;
+        return new KeptMessage(kind, term, message, isLost ? 0 : KeptMessage.NEVER);
+    }
+
+    private KeptMessage scheduled(Term term, BatchRecord.Entries timer) {
+        PendingMessage pending = new PendingMessage(timer.body());
+        return new KeptMessage(
+                Kind.DELAYED,
+                term,
+                pending.message(),
+                recalled.contains(timer.position()) ? KeptMessage.NEVER : pending.dueMs());
     }
 }

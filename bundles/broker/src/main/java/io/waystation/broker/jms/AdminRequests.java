@@ -10,11 +10,9 @@ import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.SubscriptionSpec;
 import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.session.Republisher;
 import io.waystation.broker.jms.session.XaBranch;
 import io.waystation.broker.jms.session.XaBranches;
-import io.waystation.broker.jms.store.Row;
-import io.waystation.broker.jms.store.RowWriter;
-import io.waystation.broker.jms.store.Table;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
@@ -28,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -42,11 +39,10 @@ final class AdminRequests {
     private final Catalog catalog;
     private final XaBranches branches;
     private final Bridges bridges;
-    private final Consumer<JmsFields> publisher;
+    private final Republisher republisher;
 
-    AdminRequests(
-            QueueStore store, XaBranches branches, Bridges bridges, Consumer<JmsFields> publisher) {
-        this.publisher = publisher;
+    AdminRequests(QueueStore store, XaBranches branches, Bridges bridges, Republisher republisher) {
+        this.republisher = republisher;
         this.store = store;
         this.catalog = store.catalog();
         this.branches = branches;
@@ -82,7 +78,9 @@ final class AdminRequests {
                                     catalog.get(JmsAddress.queue(text(request, "target", "")))
                                             .queue());
             case RETRY -> new BulkTransfer(store, request).retry();
-            case REPUBLISH -> republish(request, cursor);
+            case REPUBLISH ->
+                    republisher.execute(
+                            number(request, "tail", 0, Long.MAX_VALUE), cursor, request);
             case LIST_TRANSACTIONS ->
                     new JmsFields()
                             .with(
@@ -128,25 +126,6 @@ final class AdminRequests {
         Destination destination = catalog.ensure(address, Destination.NO_OWNER);
         catalog.configure(destination, settings);
         bridges.link(destination, topic);
-    }
-
-    /**
-     * The progress is written atomically with the message, so a repeated request adds no duplicate.
-     */
-    private JmsFields republish(JmsFields request, long index) {
-        List<byte[]> messages = request.get(JmsField.MESSAGES, List.of());
-        if (index < 0 || index >= Integer.MAX_VALUE || messages.size() > 1) {
-            throw JmsError.INVALID_REQUEST.exception("Expected one message and its number");
-        }
-        byte[] key = Table.REPUBLISHED.key(number(request, "tail", 0, Long.MAX_VALUE));
-        Row progress = store.rows().get(key);
-        long due = progress == null ? 0 : progress.number();
-        if (!messages.isEmpty() && index >= due) {
-            publisher.accept(JmsFields.decode(messages.getFirst()));
-            due = index + 1;
-            store.rows().put(key, new RowWriter().number(due));
-        }
-        return new JmsFields().with(JmsField.COUNT, (int) due);
     }
 
     private void delete(Destination destination) {

@@ -80,7 +80,7 @@ final class JmsMaster {
         clients = new ClientRequests(store, cluster + "/" + setup.group(), wakeUp);
         sweeper = new QueueSweeper(rows, payloads, store.catalog(), store.queues());
         bridges = new Bridges(store, engine, clients::publishImported, isInOtherGroup);
-        admin = new AdminRequests(store, clients.branches(), bridges, clients::republish);
+        admin = new AdminRequests(store, clients.branches(), bridges, clients.republisher(store));
         checkTimeouts();
     }
 

@@ -1,10 +1,10 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.group.RecordMessages;
-import io.waystation.broker.jms.session.TailMessages;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineFolder;
 import io.waystation.broker.replica.QuarantinedTail;
+import io.waystation.broker.replica.TailRecords;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -14,7 +14,6 @@ import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.replication.GroupQuarantines;
 import io.waystation.spi.replication.KeptMessage;
 import io.waystation.spi.replication.KeptTail;
-import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -105,7 +104,15 @@ final class HostedQuarantines implements GroupQuarantines {
 
     private static void read(QuarantinedTail tail, Predicate<KeptMessage> messages) {
         try {
-            tail.forEach(frame -> wantsMore(frame, messages));
+            RecordMessages reader = new RecordMessages();
+            tail.forEach(
+                    frame -> {
+                        if (frame.kind() == FrameKind.RECORD) {
+                            reader.survey(BatchRecord.of(frame.payload()));
+                        }
+                        return true;
+                    });
+            tail.forEach(frame -> wantsMore(reader, frame, messages));
         } catch (IOException e) {
             throw unreadable(tail, e);
         }
@@ -117,25 +124,20 @@ final class HostedQuarantines implements GroupQuarantines {
         if (tail == null) {
             return false;
         }
-        TailMessages messages = new TailMessages();
         try {
-            tail.forEach(
-                    frame ->
-                            frame.kind() != FrameKind.RECORD
-                                    || messages.next(BatchRecord.of(frame.payload())).stream()
-                                            .map(JmsFields::encode)
-                                            .allMatch(envelopes));
+            TailRecords.readJms(tail, envelope -> envelopes.test(envelope.encode()));
             return true;
         } catch (IOException e) {
             throw unreadable(tail, e);
         }
     }
 
-    private static boolean wantsMore(LogFrame frame, Predicate<KeptMessage> messages) {
+    private static boolean wantsMore(
+            RecordMessages reader, LogFrame frame, Predicate<KeptMessage> messages) {
         if (frame.kind() != FrameKind.RECORD) {
             return true;
         }
-        return RecordMessages.of(frame.term(), BatchRecord.of(frame.payload())).stream()
+        return reader.read(frame.term(), BatchRecord.of(frame.payload())).stream()
                 .allMatch(messages);
     }
 
@@ -147,7 +149,11 @@ final class HostedQuarantines implements GroupQuarantines {
     public boolean remove(String id) {
         QuarantinedTail tail = find(id);
         try {
-            return tail != null && Files.deleteIfExists(tail.file());
+            if (tail == null || !Files.deleteIfExists(tail.file())) {
+                return false;
+            }
+            Files.deleteIfExists(TailRecords.contextFile(tail.file()));
+            return true;
         } catch (IOException e) {
             throw new WaystationException(
                     Category.ERROR, "Cannot delete " + tail.file() + ": " + e, e);

@@ -109,7 +109,7 @@ final class ReplicaHome implements AutoCloseable {
     /** Keeps what is cut off the log, and tells how much it is. */
     private Quarantine quarantine(Mastership controller) {
         return (term, tail) -> {
-            quarantine.keep(term, tail);
+            quarantine.keepWithContext(term, tail, log);
             long messages = QuarantinedTail.messages(tail);
             if (messages > 0) {
                 controller.cutOff(term, messages);

@@ -6,6 +6,7 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.replication.Quarantine;
 
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,15 @@ public final class QuarantineFolder implements Quarantine {
 
     @Override
     public void keep(Term term, Iterable<LogFrame> tail) {
+        keep(term, tail, List.of());
+    }
+
+    /** Keeps a tail of a log together with its {@linkplain TailRecords context}. */
+    public void keepWithContext(Term term, Iterable<LogFrame> tail, MessageLog log) {
+        keep(term, tail, TailRecords.context(log, tail));
+    }
+
+    private void keep(Term term, Iterable<LogFrame> tail, Iterable<LogFrame> context) {
         LogFrame first = null;
         LogFrame last = null;
         int records = 0;
@@ -67,23 +77,34 @@ public final class QuarantineFolder implements Quarantine {
                     name,
                     bytes,
                     new QuarantinedTail.Header(term, last.index() - first.index() + 1),
-                    tail);
+                    tail,
+                    context);
         } catch (IOException e) {
             throw refused(name, e.toString());
         }
     }
 
     private void keep(
-            String name, long bytes, QuarantinedTail.Header header, Iterable<LogFrame> tail)
+            String name,
+            long tailBytes,
+            QuarantinedTail.Header header,
+            Iterable<LogFrame> tail,
+            Iterable<LogFrame> context)
             throws IOException {
         Path path = folder.resolve(name);
         if (isKept(name)) {
             return;
         }
         Files.createDirectories(folder);
+        long bytes = tailBytes;
+        long contextFrames = 0;
+        for (LogFrame frame : context) {
+            bytes += QuarantinedTail.length(frame);
+            contextFrames++;
+        }
         long used = 0;
         for (Path file : files()) {
-            used += Files.size(file);
+            used += Files.size(file) + TailRecords.contextFile(file).toFile().length();
         }
         if (used + bytes > bytesMax) {
             throw refused(
@@ -95,6 +116,13 @@ public final class QuarantineFolder implements Quarantine {
                             + " of "
                             + bytesMax
                             + " are in use");
+        }
+        if (contextFrames > 0) {
+            // Written first, because the tail's file marks both as complete.
+            QuarantinedTail.Header head = new QuarantinedTail.Header(header.term(), contextFrames);
+            DurableFiles.replace(
+                    TailRecords.contextFile(path),
+                    file -> QuarantinedTail.write(file, head, context));
         }
         DurableFiles.replace(path, file -> QuarantinedTail.write(file, header, tail));
         LOG.warn(

@@ -140,7 +140,7 @@ public record QuarantinedTail(
         return header;
     }
 
-    private static LogFrame readFrame(Path path, FileChannel file) throws IOException {
+    static LogFrame readFrame(Path path, FileChannel file) throws IOException {
         ByteBuffer head = read(file, FRAME_HEADER_LENGTH);
         long index = head.getLong();
         long term = head.getLong();

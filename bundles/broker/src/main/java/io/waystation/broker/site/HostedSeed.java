@@ -67,8 +67,10 @@ final class HostedSeed implements MirrorSeed {
                 access.withStore(
                         replica -> {
                             requireReplaceable(replica);
-                            quarantine.keep(
-                                    replica.engine().status().term(), replica.divergentTail());
+                            quarantine.keepWithContext(
+                                    replica.engine().status().term(),
+                                    replica.divergentTail(),
+                                    replica.store().log());
                             return true;
                         });
         write(SeedDirectory.Marker.NONE);

@@ -2,6 +2,7 @@ package io.waystation.broker.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What is found in the log of a group. */
 final class RecordMessagesTest {
@@ -34,6 +36,7 @@ final class RecordMessagesTest {
         MessageDraft half = send(half("committed"));
         send(half("open"));
         group.executor.run();
+        long mirrored = group.store.log().bounds().lastIndex();
         // In one record with a recall, which is the end of a wait, too.
         group.send("T", 1, "before a recall");
         recall();
@@ -55,7 +58,16 @@ final class RecordMessagesTest {
                         "SENT before a recall",
                         "DELIVERED committed",
                         "DELIVERED later"),
-                found());
+                found(0).map(RecordMessagesTest::describe).toList());
+        assertEquals(
+                List.of(
+                        "SENT now",
+                        "SENT and now",
+                        "DELAYED later",
+                        "SENT before a recall",
+                        "DELIVERED committed"),
+                republishable(0));
+        assertEquals(List.of("SENT before a recall"), republishable(mirrored));
     }
 
     private MessageDraft send(MessageDraft draft) {
@@ -81,19 +93,27 @@ final class RecordMessagesTest {
                         group.completion("recalled"));
     }
 
-    private List<String> found() {
-        List<String> found = new ArrayList<>();
-        long last = group.store.log().bounds().lastIndex();
-        for (long index = group.store.log().bounds().firstIndex(); index <= last; index++) {
-            LogFrame frame = group.store.log().read(index);
-            if (frame != null && frame.kind() == FrameKind.RECORD) {
-                for (KeptMessage message :
-                        RecordMessages.of(frame.term(), BatchRecord.of(frame.payload()))) {
-                    found.add(message.kind() + " " + body(message));
-                }
+    private List<String> republishable(long afterIndex) {
+        return found(afterIndex)
+                .filter(message -> message.dueMs() <= group.environment.wallMs())
+                .map(RecordMessagesTest::describe)
+                .toList();
+    }
+
+    private Stream<KeptMessage> found(long afterIndex) {
+        List<BatchRecord> tail = new ArrayList<>();
+        for (LogFrame frame : group.store.log().behind(afterIndex)) {
+            if (frame.kind() == FrameKind.RECORD) {
+                tail.add(BatchRecord.of(frame.payload()));
             }
         }
-        return found;
+        RecordMessages reader = new RecordMessages();
+        tail.forEach(reader::survey);
+        return tail.stream().flatMap(record -> reader.read(Term.NONE, record).stream());
+    }
+
+    private static String describe(KeptMessage message) {
+        return message.kind() + " " + body(message);
     }
 
     private static String body(KeptMessage message) {

@@ -11,9 +11,11 @@ import io.waystation.wire.jms.JmsProtocol;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Predicate;
 
@@ -24,14 +26,15 @@ import java.util.function.Predicate;
 final class JmsRepublishing implements Predicate<byte[]> {
     private static final int PAGE_MESSAGES = 500;
 
-    /** Leaves room for the other fields of the request. */
-    private static final int ENVELOPE_BYTES_MAX = JmsProtocol.REQUEST_BYTES_MAX - 1024;
+    /** Ends a page early, so that large messages do not exceed the request timeout. */
+    private static final int PAGE_BYTES = 64 << 20;
 
     private final Admin admin;
     private final long from;
     private final boolean isPreview;
     private Republished page = new Republished(-1, List.of());
     private long number;
+    private long bytes;
     private long fingerprint;
     private long firstDue;
 
@@ -51,34 +54,40 @@ final class JmsRepublishing implements Predicate<byte[]> {
             // Unlike the tail's id, its first message is the same on every replica.
             fingerprint =
                     UUID.nameUUIDFromBytes(encoded).getLeastSignificantBits() & Long.MAX_VALUE;
-            firstDue = call(List.of());
+            firstDue = call(new JmsFields());
         }
-        if (number - from >= PAGE_MESSAGES) {
+        if (number - from >= PAGE_MESSAGES || bytes >= PAGE_BYTES) {
             page = new Republished(number, page.counts());
             return false;
         }
         if (number >= from) {
             JmsFields envelope = JmsFields.decode(encoded);
+            bytes += encoded.length;
             page =
                     page.and(
                             new Republished(
                                     -1,
                                     List.of(
                                             new Republished.Count(
-                                                    envelope.get(JmsField.DESTINATION).toString(),
-                                                    republish(envelope, encoded),
+                                                    Objects.toString(
+                                                            envelope.find(JmsField.DESTINATION),
+                                                            "unknown"),
+                                                    republish(envelope),
                                                     1))));
         }
         number++;
         return true;
     }
 
-    private Republished.Result republish(JmsFields envelope, byte[] encoded) {
+    private Republished.Result republish(JmsFields envelope) {
+        if (envelope.has(JmsField.TRANSACTION)) {
+            return Republished.Result.UNCOMMITTED;
+        }
+        if (envelope.has(JmsField.BODY_LENGTH)) {
+            return Republished.Result.INCOMPLETE;
+        }
         if (envelope.get(JmsField.DESTINATION).isTemporary()) {
             return Republished.Result.TEMPORARY;
-        }
-        if (encoded.length > ENVELOPE_BYTES_MAX || envelope.has(JmsField.BODY_LENGTH)) {
-            return Republished.Result.TOO_LARGE;
         }
         if (number < firstDue) {
             return Republished.Result.STORED_ALREADY;
@@ -86,18 +95,33 @@ final class JmsRepublishing implements Predicate<byte[]> {
         if (isPreview) {
             return Republished.Result.TO_BE_STORED;
         }
-        firstDue = call(List.of(encoded));
+        uploadLargeBody(envelope);
+        firstDue = call(new JmsFields().with(JmsField.MESSAGES, List.of(envelope.encode())));
         return Republished.Result.STORED;
     }
 
-    private int call(List<byte[]> messages) {
+    private void uploadLargeBody(JmsFields envelope) {
+        byte[] body = envelope.find(JmsField.BODY);
+        if (body == null || body.length <= JmsProtocol.CHUNK_BYTES_MAX) {
+            return;
+        }
+        for (int offset = 0; offset < body.length; offset += JmsProtocol.CHUNK_BYTES_MAX) {
+            int end = Math.min(body.length, offset + JmsProtocol.CHUNK_BYTES_MAX);
+            firstDue =
+                    call(
+                            new JmsFields()
+                                    .with(JmsField.COUNT, offset)
+                                    .with(JmsField.BODY, Arrays.copyOfRange(body, offset, end)));
+        }
+        envelope.with(JmsField.BODY, null).with(JmsField.BODY_LENGTH, body.length);
+    }
+
+    private int call(JmsFields content) {
         JmsFields request =
-                new JmsFields()
-                        .with(
+                content.with(
                                 JmsField.PROPERTIES,
                                 new HashMap<String, @Nullable Object>(Map.of("tail", fingerprint)))
-                        .with(JmsField.CURSOR, number)
-                        .with(JmsField.MESSAGES, messages);
+                        .with(JmsField.CURSOR, number);
         try {
             return admin.jms(JmsCommand.REPUBLISH, request).get(JmsField.COUNT);
         } catch (WaystationException e) {

@@ -16,6 +16,7 @@ import io.waystation.spi.replication.KeptMessage;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -91,7 +92,7 @@ public final class Quarantines {
 
     /**
      * Has messages of a tail stored again by the master that their broker group has now, as new
-     * messages: those that were sent and stood in their queues. One that is stored already, by the
+     * messages: those that were sent or committed, and are due. One that is stored already, by the
      * id that its sender gave it, is not stored again.
      *
      * @param from number of the first
@@ -154,7 +155,14 @@ public final class Quarantines {
         Republishing republishing =
                 new Republishing(new Republishing.From(id, group, from), cluster.admin(), preview);
         long next = walk(id, republishing);
-        return new Republished(next, republishing.counts());
+        List<Republished.Count> counts = new ArrayList<>(republishing.counts());
+        AtomicLong jms = new AtomicLong();
+        if (next < 0
+                && ask(service -> service.readJms(id, _ -> jms.incrementAndGet() > 0))
+                && jms.get() > 0) {
+            counts.add(new Republished.Count("JMS", Republished.Result.JMS, jms.get()));
+        }
+        return new Republished(next, counts);
     }
 
     private String group(String id) {

@@ -24,7 +24,10 @@ public record Republished(long next, List<Count> counts) {
         DELIVERED("left out: was delayed, or of a transaction"),
         WITHOUT_TOPIC("left out: its topic does not exist"),
         TEMPORARY("left out: temporary destination"),
-        TOO_LARGE("left out: above 4 MiB, or only partly in the tail");
+        INCOMPLETE("left out: retention had deleted its beginning"),
+        UNCOMMITTED("left out: its transaction was not committed"),
+        NOT_DUE("left out: not due yet; repeat the command later"),
+        JMS("left out: republish with --jms");
 
         private final String text;
 

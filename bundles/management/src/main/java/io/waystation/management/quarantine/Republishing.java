@@ -41,6 +41,15 @@ final class Republishing extends QuarantineScan {
     private static final String PRODUCER = "waystation-quarantine";
     private static final int ANY_QUEUE = -1;
 
+    private static final Set<String> DEFERRING_PROPERTIES =
+            Set.of(
+                    PropertyName.DELAY,
+                    PropertyName.TIMER_DELAY_SEC,
+                    PropertyName.TIMER_DELAY_MS,
+                    PropertyName.TIMER_DELIVER_MS,
+                    PropertyName.TRANSACTION_PREPARED);
+
+    private final long nowMs = System.currentTimeMillis();
     private final From from;
     private final Admin admin;
     private final boolean isPreview;
@@ -88,13 +97,13 @@ final class Republishing extends QuarantineScan {
     void take(long number, KeptMessage message) {
         taken++;
         StoredMessage stored = new StoredMessage().wrap(message.message(), 0);
-        Result obstacle = obstacle(message.kind(), stored.topic());
+        Result obstacle = obstacle(message, stored.topic());
         Result result = obstacle == null ? republish(number, stored) : obstacle;
         counts.computeIfAbsent(stored.topic(), topic -> new LinkedHashMap<>())
                 .merge(result, 1L, Long::sum);
     }
 
-    private @Nullable Result obstacle(KeptMessage.Kind kind, String topic) {
+    private @Nullable Result obstacle(KeptMessage message, String topic) {
         boolean isOurs =
                 Names.isSystemTopic(topic)
                         || Names.isRetryTopic(topic)
@@ -103,12 +112,18 @@ final class Republishing extends QuarantineScan {
         if (isOurs) {
             return Result.OF_THE_SYSTEM;
         }
-        return switch (kind) {
-            case DELAYED -> Result.DELAYED;
-            case HALF -> Result.OF_A_TRANSACTION;
-            case DELIVERED -> Result.DELIVERED;
-            case SENT -> topics.containsKey(topic) ? null : Result.WITHOUT_TOPIC;
-        };
+        if (message.dueMs() == KeptMessage.NEVER) {
+            return switch (message.kind()) {
+                case DELAYED -> Result.DELAYED;
+                case HALF -> Result.OF_A_TRANSACTION;
+                case DELIVERED, SENT -> Result.DELIVERED;
+            };
+        }
+        if (message.dueMs() > nowMs) {
+            // A waiting message is not found by its id, so a repeated command would duplicate it.
+            return Result.NOT_DUE;
+        }
+        return topics.containsKey(topic) ? null : Result.WITHOUT_TOPIC;
     }
 
     private Result republish(long number, StoredMessage stored) {
@@ -138,6 +153,7 @@ final class Republishing extends QuarantineScan {
 
     private void store(StoredMessage stored, String id) {
         Map<String, String> properties = MessageProperties.toMap(stored.propertiesBytes());
+        properties.keySet().removeAll(DEFERRING_PROPERTIES);
         properties.put(PropertyName.UNIQ_KEY, id);
         properties.put(TAIL, from.tail);
         properties.put(OFFSET, Long.toString(stored.queueOffset()));

@@ -39,7 +39,8 @@ public interface GroupQuarantines {
 
     /**
      * As {@link #read}, for the encoded envelopes of the JMS messages that were committed in the
-     * tail.
+     * tail. An envelope with a {@code BODY_LENGTH} is incomplete. The tail's uncommitted sends
+     * follow last, marked with a {@code TRANSACTION}.
      */
     default boolean readJms(String id, Predicate<byte[]> envelopes) {
         return group(id).isPresent();

@@ -36,7 +36,8 @@ public enum JmsCommand {
     /**
      * Publishes message number {@code CURSOR} of the quarantined {@code tail} unless that has been
      * done: {@code [MESSAGES]} with one envelope. Returns as {@code COUNT} the first number that is
-     * still due.
+     * still due. A large body is sent beforehand, in requests with a full chunk as {@code BODY} and
+     * its offset as {@code COUNT}; the envelope then has a {@code BODY_LENGTH}.
      */
     REPUBLISH
 }

@@ -21,7 +21,7 @@ import javax.jms.Queue;
 /** One JMS connection through a switchover, the loss of a site and its return. */
 @Tag("full")
 class SiteFailoverTest {
-    private static final String LARGE = "x".repeat(2 << 20);
+    private static final String LARGE = "x".repeat(5 << 20);
 
     @Test
     void aConnectionFollowsThePrimaryAndALostMessageIsRepublished() throws Exception {
@@ -32,8 +32,13 @@ class SiteFailoverTest {
                 JMSContext context = new WaystationConnectionFactory(sites.url()).createContext()) {
             Queue queue = context.createQueue("orders");
             context.createProducer().send(queue, "mirrored");
+            JMSContext straddling = context.createContext(JMSContext.SESSION_TRANSACTED);
+            straddling.createProducer().send(queue, "staged" + LARGE);
+            straddling.createProducer().send(queue, "staged too" + LARGE);
             sites.commandOn("a1", "dr", "switchover", "--to=b", "--yes");
             sites.nodes().kill("a1");
+            straddling.commit();
+            straddling.close();
             context.createProducer().send(queue, "lost");
             context.createProducer().send(queue, LARGE);
             try (JMSContext transacted = context.createContext(JMSContext.SESSION_TRANSACTED)) {
@@ -53,11 +58,14 @@ class SiteFailoverTest {
             sites.nodes().start(TestCluster.LIMIT);
             String quarantine = sites.commandOn("b1", "quarantine", "list", "--json");
             String id = quarantine.replaceFirst("(?s).*?\"id\":\"([^\"]+).*", "$1");
+            String others = sites.commandOn("b1", "quarantine", "republish", id);
+            assertTrue(others.contains("republish with --jms"), others);
             sites.commandOn("b1", "quarantine", "republish", id, "--jms");
             String repeated = sites.commandOn("b1", "quarantine", "republish", id, "--jms");
             assertTrue(repeated.contains("stored already"), repeated);
             context.createProducer().send(queue, "last");
-            for (String body : List.of("lost", LARGE, "last")) {
+            for (String body :
+                    List.of("staged" + LARGE, "staged too" + LARGE, "lost", LARGE, "last")) {
                 assertTrue(
                         body.equals(
                                 consumer.receiveBody(String.class, TestCluster.LIMIT.toMillis())),

@@ -125,7 +125,7 @@ final class AcknowledgedHistory {
     private boolean markQuarantined(LogFrame frame) {
         if (frame.kind() == FrameKind.RECORD) {
             for (KeptMessage kept :
-                    RecordMessages.of(frame.term(), BatchRecord.of(frame.payload()))) {
+                    new RecordMessages().read(frame.term(), BatchRecord.of(frame.payload()))) {
                 StoredMessage message =
                         new StoredMessage().wrap(kept.message(), kept.message().position());
                 atRisk.remove(StandardCharsets.UTF_8.decode(message.body()).toString());

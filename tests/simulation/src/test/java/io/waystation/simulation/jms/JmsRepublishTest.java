@@ -4,13 +4,18 @@ import static io.waystation.simulation.jms.Requests.message;
 import static io.waystation.simulation.jms.Requests.messages;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.waystation.broker.jms.session.TailMessages;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.spi.log.BatchRecord;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.jms.JmsProtocol;
 
 import org.junit.jupiter.api.Test;
 
@@ -40,18 +45,108 @@ final class JmsRepublishTest {
         node.trim();
         node.pass(3_000);
 
-        TailMessages tail = new TailMessages();
-        assertEquals(
-                List.of("waiting", "delivered", "delayed"),
-                node.committed.records().stream()
-                        .skip(mirrored)
-                        .flatMap(record -> tail.next(record).stream())
-                        .map(
-                                envelope ->
-                                        new String(
+        assertEquals(List.of("waiting", "delivered", "delayed"), bodies(0, mirrored));
+    }
+
+    @Test
+    void sendsThatBeganBeforeTheTailAreFoundWhereverItStarts() {
+        int beforeCommit = commitStagedAndChunkedSends();
+
+        for (int start = 0; start <= beforeCommit; start++) {
+            assertEquals(List.of("staged", "chunked"), bodies(0, start), "from record " + start);
+        }
+        assertEquals(List.of(), bodies(0, beforeCommit + 1));
+    }
+
+    @Test
+    void aSendWhoseBeginningWasDeletedIsReported() {
+        int beforeCommit = commitStagedAndChunkedSends();
+
+        assertEquals(List.of("incomplete", "incomplete"), bodies(beforeCommit, beforeCommit));
+    }
+
+    @Test
+    void aLargeBodyIsRepublishedOnceAfterAnAbandonedUpload() {
+        int chunk = JmsProtocol.CHUNK_BYTES_MAX;
+        JmsFields request =
+                messages(
+                        message(QUEUE, "")
+                                .with(JmsField.BODY, null)
+                                .with(JmsField.BODY_LENGTH, chunk + 1));
+        upload(0, chunk);
+        Requests.assertFails(
+                JmsError.ILLEGAL_STATE, () -> client.manage(JmsCommand.REPUBLISH, request));
+        Requests.assertFails(JmsError.INVALID_REQUEST, () -> upload(1, 1));
+        for (int attempt = 0; attempt < 2; attempt++) {
+            upload(0, chunk);
+            upload(chunk, 1);
+            client.manage(JmsCommand.REPUBLISH, request);
+        }
+
+        assertEquals(List.of(chunk + 1), bodies(0, 0).stream().map(String::length).toList());
+        client.manage(JmsCommand.PURGE, new JmsFields().with(JmsField.DESTINATION, QUEUE));
+        assertFalse(node.hasRows(Table.PAYLOAD));
+    }
+
+    private void upload(int offset, int bytes) {
+        client.manage(
+                JmsCommand.REPUBLISH,
+                new JmsFields().with(JmsField.COUNT, offset).with(JmsField.BODY, new byte[bytes]));
+    }
+
+    /** Returns the number of records before the commit. */
+    private int commitStagedAndChunkedSends() {
+        stage(1, message(QUEUE, "staged"));
+        stage(2, message(QUEUE, "rolled back"));
+        client.call(
+                JmsOperation.WRITE_CHUNK,
+                new JmsFields()
+                        .with(JmsField.UPLOAD, 1L)
+                        .with(JmsField.BODY, "chunked".getBytes(StandardCharsets.UTF_8)));
+        stage(
+                1,
+                message(QUEUE, "")
+                        .with(JmsField.BODY, null)
+                        .with(JmsField.UPLOAD, 1L)
+                        .with(JmsField.BODY_LENGTH, 7));
+        int beforeCommit = node.committed.records().size();
+        client.call(
+                JmsOperation.COMMIT,
+                new JmsFields().with(JmsField.TRANSACTION, 1L).with(JmsField.COUNT, 2));
+        client.call(JmsOperation.ROLLBACK, new JmsFields().with(JmsField.TRANSACTION, 2L));
+        client.receive(client.open(QUEUE), 2);
+        return beforeCommit;
+    }
+
+    private void stage(long transaction, JmsFields message) {
+        client.call(JmsOperation.SEND, messages(message).with(JmsField.TRANSACTION, transaction));
+    }
+
+    private List<String> bodies(int firstRetained, int firstOfTail) {
+        List<BatchRecord> log = List.copyOf(node.committed.records());
+        TailMessages tail =
+                new TailMessages(
+                        position ->
+                                log.stream()
+                                        .skip(firstRetained)
+                                        .filter(
+                                                record ->
+                                                        record.position() <= position
+                                                                && position < record.endPosition())
+                                        .findFirst()
+                                        .orElse(null));
+        return log.stream()
+                .skip(firstOfTail)
+                .flatMap(record -> tail.next(record).stream())
+                .map(tail::read)
+                .map(
+                        envelope ->
+                                envelope.has(JmsField.BODY_LENGTH)
+                                        ? "incomplete"
+                                        : new String(
                                                 envelope.get(JmsField.BODY),
                                                 StandardCharsets.UTF_8))
-                        .toList());
+                .toList();
     }
 
     @Test

@@ -71,9 +71,9 @@ public final class ClientRequests {
         return publisher.publishImported(envelope);
     }
 
-    /** Publishes a quarantined message again, or throws why it cannot. */
-    public void republish(JmsFields envelope) {
-        publisher.republish(envelope);
+    /** Returns the handler that republishes quarantined messages into a store. */
+    public Republisher republisher(QueueStore queues) {
+        return new Republisher(queues, publisher);
     }
 
     /** Applies the timeouts of connections and XA branches. */

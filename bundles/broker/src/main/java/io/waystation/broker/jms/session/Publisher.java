@@ -76,25 +76,6 @@ final class Publisher {
      * Publishes a message from the bridge, chunking its body; returns false if there is no room.
      */
     boolean publishImported(JmsFields envelope) {
-        return publishWhole(envelope, SubscriptionSpec.BRIDGE_CLIENT_ID);
-    }
-
-    /** Validates and publishes an envelope that holds its whole body. */
-    void republish(JmsFields envelope) {
-        byte[] body = envelope.find(JmsField.BODY);
-        JmsFields checked =
-                decode(
-                        envelope.with(JmsField.BODY, null)
-                                .with(JmsField.UPLOAD, null)
-                                .with(JmsField.BODY_LENGTH, null)
-                                .encode());
-        store.payloads().requireRoom(body == null ? 0 : body.length);
-        if (!publishWhole(checked.with(JmsField.BODY, body), "")) {
-            throw JmsError.FULL.exception("The " + checked.get(JmsField.DESTINATION) + " is full");
-        }
-    }
-
-    private boolean publishWhole(JmsFields envelope, String clientId) {
         byte[] body = envelope.get(JmsField.BODY, new byte[0]);
         int chunkedBytes = body.length > JmsProtocol.CHUNK_BYTES_MAX ? body.length : 0;
         if (chunkedBytes > 0) {
@@ -107,7 +88,7 @@ final class Publisher {
                 new Plan(
                         envelope,
                         encoded.length + chunkedBytes,
-                        targets(envelope, Destination.NO_OWNER, clientId));
+                        targets(envelope, Destination.NO_OWNER, SubscriptionSpec.BRIDGE_CLIENT_ID));
         if (!plan.targets.stream().allMatch(target -> target.hasRoomFor(1, plan.bytes))) {
             return false;
         }
@@ -118,6 +99,21 @@ final class Publisher {
         }
         complete(write(plan, encoded, chunks), true);
         return true;
+    }
+
+    /**
+     * Validates and publishes a quarantined message. On success it takes over the stored chunks.
+     */
+    void republish(JmsFields envelope, List<Long> chunks) {
+        byte[] encoded = envelope.encode();
+        store.payloads().requireRoom(encoded.length);
+        Plan plan =
+                new Plan(
+                        decode(encoded),
+                        encoded.length + envelope.get(JmsField.BODY_LENGTH, 0),
+                        targets(envelope, Destination.NO_OWNER, ""));
+        checkQuotas(List.of(plan));
+        complete(write(plan, encoded, chunks), true);
     }
 
     /** Reserves the quota of a routed message. */

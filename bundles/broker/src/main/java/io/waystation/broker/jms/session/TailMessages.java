@@ -15,75 +15,168 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /**
- * Finds the JMS messages that were both sent and committed in a quarantined tail. Uncommitted and
- * rolled-back sends, and copies that retention made of older messages, are ignored. Not
- * thread-safe.
+ * Finds the JMS messages that were committed in a quarantined tail, including those whose
+ * transaction or upload began before it. Rolled-back sends, and copies that retention made of older
+ * messages, are ignored. Holds no message bodies. Not thread-safe.
  */
 public final class TailMessages {
-    private final Map<Long, byte[]> payloads = new HashMap<>();
-    private final Map<Long, List<Long>> chunks = new HashMap<>();
+    private final SendLookup log;
+
+    /** The chunks of each payload that was stored in the tail and is not visible yet. */
+    private final Map<Long, List<Long>> pending = new HashMap<>();
+
+    /** The payloads of the sends that were staged in the tail, by serial number. */
+    private final SortedMap<Long, Long> staged = new TreeMap<>();
+
+    private long start = Long.MAX_VALUE;
+
+    /** The log positions of a message's envelope and of its chunks. */
+    public record Send(long envelope, List<Long> chunks) {
+        /** Returns the positions of the parts that precede a position. */
+        public List<Long> positionsBefore(long end) {
+            return Stream.concat(chunks.stream(), Stream.of(envelope))
+                    .filter(position -> position < end)
+                    .toList();
+        }
+    }
 
     /**
-     * Returns the envelopes, each with its whole body, that the tail's next record makes visible.
+     * Creates a reader for one pass over a tail.
+     *
+     * @param records returns the record that contains a position in or before the tail, or null
      */
-    public List<JmsFields> next(BatchRecord record) {
-        List<JmsFields> messages = new ArrayList<>();
+    public TailMessages(LongFunction<@Nullable BatchRecord> records) {
+        log = new SendLookup(records);
+    }
+
+    /** Returns the sends that the tail's next record makes visible. */
+    public List<Send> next(BatchRecord record) {
+        start = Math.min(start, record.position());
+        List<Send> sends = new ArrayList<>();
         for (BatchRecord.Entries entries = record.entries(); entries.next(); ) {
-            if (entries.kind() == EntryKind.JMS_PAYLOAD) {
-                byte[] payload = new byte[entries.body().remaining()];
-                entries.body().get(payload);
-                payloads.put(entries.position(), payload);
-            } else if (entries.kind() == EntryKind.JMS_STATE) {
-                SortedSet<Long> visible = new TreeSet<>();
-                JmsLog.changesOf(entries.body()).forEach((key, value) -> note(key, value, visible));
-                visible.stream()
-                        .filter(payloads::containsKey)
-                        .forEach(id -> messages.add(take(id)));
+            if (entries.kind() == EntryKind.JMS_STATE) {
+                StateEntry entry = new StateEntry();
+                JmsLog.changesOf(entries.body()).visit(entry::note);
+                entry.collect(sends);
             }
         }
-        return messages;
+        return sends;
     }
 
-    private void note(byte[] key, byte @Nullable [] value, Set<Long> visible) {
-        Row row = new Row(key, value == null ? new byte[0] : value);
-        if (Table.PAYLOAD.contains(key)) {
-            Payloads.Stored stored = value == null ? null : Payloads.Stored.read(row);
-            if (stored == null || stored.id() != stored.position()) {
-                payloads.remove(row.keyPart(0));
-            } else if (!stored.chunks().isEmpty()) {
-                chunks.put(stored.id(), stored.chunks());
-            }
-        } else if (value != null
-                && (Table.AVAILABLE.contains(key) || Table.SCHEDULED.contains(key))) {
-            visible.add(QueuedMessage.read(row).payload());
-        } else if (value != null && Table.DELIVERY.contains(key)) {
-            long unusedOwner = row.number();
-            visible.add(Delivery.read(row).message().payload());
-        }
+    /** Returns the tail's sends whose transaction is still open or prepared. */
+    public List<Send> uncommitted() {
+        return staged.values().stream().map(id -> new Send(id, List.of())).toList();
     }
 
     /**
-     * An envelope whose first chunks precede the tail keeps its {@code BODY_LENGTH} and has no
-     * body.
+     * Returns an envelope with its whole body, or with a {@code BODY_LENGTH} if a part is
+     * unavailable.
      */
-    private JmsFields take(long id) {
-        JmsFields envelope = JmsFields.decode(Objects.requireNonNull(payloads.remove(id)));
-        List<Long> parts = chunks.remove(id);
-        if (parts == null || !payloads.keySet().containsAll(parts)) {
+    public JmsFields read(Send send) {
+        ByteBuffer payload = log.payload(send.envelope);
+        if (payload == null) {
+            return new JmsFields()
+                    .with(JmsField.UPLOAD, send.envelope)
+                    .with(JmsField.BODY_LENGTH, 0);
+        }
+        byte[] encoded = new byte[payload.remaining()];
+        payload.get(encoded);
+        JmsFields envelope = JmsFields.decode(encoded).with(JmsField.TRANSACTION, null);
+        if (send.chunks.isEmpty()) {
             return envelope;
         }
         ByteBuffer body = ByteBuffer.allocate(envelope.get(JmsField.BODY_LENGTH));
-        parts.forEach(part -> body.put(payloads.remove(part)));
+        for (long id : send.chunks) {
+            ByteBuffer chunk = log.payload(id);
+            if (chunk == null) {
+                return envelope;
+            }
+            body.put(chunk);
+        }
         return envelope.with(JmsField.UPLOAD, null)
                 .with(JmsField.BODY_LENGTH, null)
                 .with(JmsField.BODY, body.array());
+    }
+
+    /** The row changes of one entry, which take effect together. */
+    private final class StateEntry {
+        private final SortedMap<Long, QueuedMessage> visible = new TreeMap<>();
+        private final Map<Long, Long> newlyStaged = new HashMap<>();
+        private final Set<Long> unstaged = new HashSet<>();
+        private final Set<Long> released = new HashSet<>();
+        private final Set<Long> relocated = new HashSet<>();
+
+        void note(byte[] key, byte @Nullable [] value, boolean isNew) {
+            Row row = new Row(key, value == null ? new byte[0] : value);
+            if (value != null) {
+                notePut(row, isNew);
+            } else if (Table.PAYLOAD.contains(key)) {
+                released.add(row.keyPart(0));
+            } else if (Table.STAGED.contains(key)) {
+                unstaged.add(row.keyPart(1));
+            }
+        }
+
+        private void notePut(Row row, boolean isNew) {
+            byte[] key = row.key();
+            if (Table.PAYLOAD.contains(key) && isNew) {
+                Payloads.Stored stored = Payloads.Stored.read(row);
+                if (stored.id() == stored.position()) {
+                    pending.put(stored.id(), stored.chunks());
+                } else {
+                    relocated.add(stored.id());
+                }
+            } else if (Table.STAGED.contains(key)) {
+                RoutedMessage routed = RoutedMessage.read(row);
+                newlyStaged.put(routed.serial(), routed.message().payload());
+            } else if (Table.AVAILABLE.contains(key) || Table.SCHEDULED.contains(key)) {
+                noteVisible(QueuedMessage.read(row));
+            } else if (Table.DELIVERY.contains(key)) {
+                long unusedOwner = row.number();
+                noteVisible(Delivery.read(row).message());
+            }
+        }
+
+        private void noteVisible(QueuedMessage message) {
+            visible.put(message.payload(), message);
+        }
+
+        void collect(List<Send> sends) {
+            // What remains was staged before the tail.
+            unstaged.removeIf(serial -> staged.remove(serial) != null);
+            newlyStaged.values().retainAll(pending.keySet());
+            staged.putAll(newlyStaged);
+            visible.forEach(
+                    (id, message) -> {
+                        List<Long> chunks = pending.remove(id);
+                        if (chunks != null) {
+                            sends.add(new Send(id, chunks));
+                        } else if (id < start && !unstaged.isEmpty() && message.failures() == 0) {
+                            collectEarlier(id, sends);
+                        }
+                    });
+            released.removeAll(relocated);
+            released.forEach(pending::remove);
+        }
+
+        /** Without its records a send cannot be ruled out, so it is listed as incomplete. */
+        private void collectEarlier(long id, List<Send> sends) {
+            SendLookup.Origin origin = log.origin(id);
+            if (origin == null) {
+                sends.add(new Send(id, List.of()));
+            } else if (unstaged.contains(origin.serial())) {
+                sends.add(new Send(id, origin.chunks()));
+            }
+        }
     }
 }

@@ -67,7 +67,8 @@ public enum Table {
 
     /**
      * A quarantined tail's fingerprint: the number of the first message that is not republished
-     * yet.
+     * yet. No parts: fingerprint, number, bytes and chunks of the large message that is being
+     * republished.
      */
     REPUBLISHED('R');
 

@@ -1,0 +1,90 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.group.JmsLog;
+import io.waystation.broker.jms.store.Payloads;
+import io.waystation.broker.jms.store.Row;
+import io.waystation.broker.jms.store.Table;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.EntryKind;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
+
+/** Looks up JMS sends in log records, without the state table. Not thread-safe. */
+final class SendLookup {
+    private final LongFunction<@Nullable BatchRecord> records;
+    private final Map<Long, Payloads.Stored> stored = new HashMap<>();
+    private final Map<Long, Long> serials = new HashMap<>();
+    private @Nullable BatchRecord last;
+
+    /**
+     * How a message was sent.
+     *
+     * @param serial its number as a staged send; 0 if it was not staged
+     */
+    record Origin(long serial, List<Long> chunks) {}
+
+    SendLookup(LongFunction<@Nullable BatchRecord> records) {
+        this.records = records;
+    }
+
+    /** Returns null if the records are unavailable. */
+    @Nullable Origin origin(long id) {
+        if (!stored.containsKey(id)) {
+            readRowsAfter(id);
+        }
+        Payloads.Stored payload = stored.get(id);
+        return payload == null ? null : new Origin(serials.getOrDefault(id, 0L), payload.chunks());
+    }
+
+    /** Returns null if the record is unavailable. */
+    @Nullable ByteBuffer payload(long id) {
+        BatchRecord record = recordAt(id);
+        if (record != null) {
+            for (BatchRecord.Entries entries = record.entries(); entries.next(); ) {
+                if (entries.position() == id && entries.kind() == EntryKind.JMS_PAYLOAD) {
+                    return entries.body();
+                }
+            }
+        }
+        return null;
+    }
+
+    /** The rows of a send are in the first state entry after its payload. */
+    private void readRowsAfter(long id) {
+        for (BatchRecord record = recordAt(id);
+                record != null;
+                record = recordAt(record.endPosition())) {
+            for (BatchRecord.Entries entries = record.entries(); entries.next(); ) {
+                if (entries.position() > id && entries.kind() == EntryKind.JMS_STATE) {
+                    stored.clear();
+                    serials.clear();
+                    JmsLog.changesOf(entries.body()).visit(this::note);
+                    return;
+                }
+            }
+        }
+    }
+
+    private void note(byte[] key, byte @Nullable [] value, boolean isNew) {
+        if (value != null && isNew && Table.PAYLOAD.contains(key)) {
+            Payloads.Stored payload = Payloads.Stored.read(new Row(key, value));
+            stored.put(payload.position(), payload);
+        } else if (value != null && Table.STAGED.contains(key)) {
+            RoutedMessage staged = RoutedMessage.read(new Row(key, value));
+            serials.put(staged.message().payload(), staged.serial());
+        }
+    }
+
+    private @Nullable BatchRecord recordAt(long position) {
+        if (last == null || position < last.position() || position >= last.endPosition()) {
+            last = records.apply(position);
+        }
+        return last;
+    }
+}
