@@ -85,19 +85,26 @@ final class PrimaryWatch {
 
     private void permit(SiteStatus own, @Nullable LogPoint mirrored) {
         SiteAuthority authority = context.group().authority();
-        long base = own.committed().bytes();
-        // Unless writes are to be refused, the limit moves on before they reach it. The voters
-        // then deny an automatic failover until the mirror has caught up.
-        if (mirrored != null
-                && (limits.refusesWrites() || base - mirrored.bytes() < limits.lagBytesMax() / 2)) {
-            base = mirrored.bytes();
-        }
-        long bytesLimit = base + limits.lagBytesMax();
+        long bytesLimit = bytesLimit(own.committed(), mirrored);
         if (lease != null) {
             lease.renew(own.epoch(), bytesLimit, held -> grant(authority, held));
         } else if (limits.refusesWrites()) {
             grant(authority, new SiteAuthority.Permit(own.epoch().number(), 0, bytesLimit));
         }
+    }
+
+    /**
+     * Unless writes are to be refused, the limit moves on before they reach it. Voters remember the
+     * highest limit, so it stays only half of the allowed lag ahead: otherwise a mirror that has
+     * just returned could not take over, however small its lag.
+     */
+    private long bytesLimit(LogPoint own, @Nullable LogPoint mirrored) {
+        long ahead = own.bytes() + (limits.lagBytesMax() + limits.throttledBytes()) / 2;
+        if (mirrored == null) {
+            return ahead;
+        }
+        long allowed = mirrored.bytes() + limits.lagBytesMax();
+        return limits.refusesWrites() ? allowed : Math.max(allowed, ahead);
     }
 
     private void grant(SiteAuthority authority, SiteAuthority.Permit permit) {

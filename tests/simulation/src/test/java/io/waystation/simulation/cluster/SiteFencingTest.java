@@ -238,6 +238,25 @@ class SiteFencingTest {
 
     @Test
     @Tag("full")
+    void aMirrorWithinTheLimitTakesOverFromAPrimaryThatHasNotSeenIt() throws Exception {
+        sites.addWitness();
+        sites.start();
+        sites.cut("b", "w");
+        sites.cut("a", "b");
+        sites.a.send("lost", 1);
+        sites.a.stop();
+        sites.a.setup = new SiteSetup("a", "a", true, 0, true);
+        sites.a.start();
+        sites.a.send("lost after the restart", 1);
+        sites.a.stop();
+        sites.heal();
+
+        sites.b.send("promoted", 1);
+        assertEquals(2, sites.b.status().epoch().number());
+    }
+
+    @Test
+    @Tag("full")
     void aMirrorBeyondTheLimitIsPromotedOnlyByAnOperator() throws Exception {
         sites.limits =
                 new LinkOptions.Limits(50_000, LinkOptions.LagAction.ALARM, 0, TwoSites.LEASE_NS);
