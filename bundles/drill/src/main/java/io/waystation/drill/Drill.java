@@ -340,7 +340,9 @@ public final class Drill {
                         .with(Violation.SILENT, silences)
                         .with(
                                 Violation.LOSS_ABOVE_LIMIT,
-                                sites == null ? List.of() : sites.lossesAboveLimit())
+                                sites == null
+                                        ? List.of()
+                                        : sites.lossesAbove(options.siteLossBytesMax()))
                         .with(Violation.STATES_DIFFER, differences);
         return new DrillReport(options, verdict, stops, longest, failed);
     }

@@ -13,6 +13,7 @@ import java.util.List;
  * @param seed decides moments and groups, together with what the machine does
  * @param ratePerSecond messages sent by all producers together
  * @param limit no round begins after it
+ * @param siteLossBytesMax the nodes' {@code dr.lag.bytesMax}
  */
 public record DrillOptions(
         ClusterPlan plan,
@@ -20,7 +21,8 @@ public record DrillOptions(
         int rounds,
         long seed,
         int ratePerSecond,
-        Duration limit) {
+        Duration limit,
+        long siteLossBytesMax) {
 
     private static final int ROUNDS_MAX = 10_000;
     private static final int RATE_MAX = 20_000;
@@ -49,5 +51,21 @@ public record DrillOptions(
                             + " east,west,north for raft");
         }
         faults = List.copyOf(faults);
+    }
+
+    /** Creates the options of a drill without site faults. */
+    public DrillOptions(
+            ClusterPlan plan,
+            List<Fault> faults,
+            int rounds,
+            long seed,
+            int ratePerSecond,
+            Duration limit) {
+        this(plan, faults, rounds, seed, ratePerSecond, limit, 0);
+    }
+
+    /** Returns these options with a recovery-point limit. */
+    public DrillOptions withSiteLossBytesMax(long bytes) {
+        return new DrillOptions(plan, faults, rounds, seed, ratePerSecond, limit, bytes);
     }
 }

@@ -4,8 +4,6 @@ import io.waystation.drill.api.ApiException;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.Patience;
 import io.waystation.drill.cluster.SiteControl;
-import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,8 +20,6 @@ import java.util.function.Supplier;
 final class SiteFaults {
     /** Longer than the site lease, so that a wrong failover has time to happen. */
     private static final Duration HARMLESS_CUT = Duration.ofSeconds(15);
-
-    private static final String LIMIT = "dr.lag.bytesMax";
 
     private final LocalCluster cluster;
     private final SiteControl sites;
@@ -112,16 +108,14 @@ final class SiteFaults {
     }
 
     /** Describes each failover that lost more of a group's log than the recovery-point limit. */
-    List<String> lossesAboveLimit() {
+    List<String> lossesAbove(long limit) {
         Map<String, Long> losses = new TreeMap<>();
         lostSites.forEach(site -> losses.putAll(sites.quarantinedBytes(site)));
         patience.say("bytes lost, by quarantined tail: " + losses);
-        return aboveLimit(losses, cluster.plan().settings());
+        return aboveLimit(losses, limit);
     }
 
-    static List<String> aboveLimit(Map<String, Long> losses, Map<String, String> settings) {
-        Setting setting = SettingsCatalog.find(LIMIT).orElseThrow();
-        long limit = ((Number) setting.valueIn(settings)).longValue();
+    static List<String> aboveLimit(Map<String, Long> losses, long limit) {
         return losses.entrySet().stream()
                 .filter(loss -> loss.getValue() > limit)
                 .map(

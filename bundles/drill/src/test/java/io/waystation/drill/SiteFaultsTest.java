@@ -9,12 +9,12 @@ import java.util.Map;
 
 final class SiteFaultsTest {
     @Test
-    void onlyALossAboveTheEffectiveLimitIsAViolation() {
+    void onlyALossAboveTheLimitIsAViolation() {
         Map<String, Long> losses = Map.of("at", 64L << 20, "above", (64L << 20) + 1);
 
-        assertEquals(List.of(), SiteFaults.aboveLimit(losses, Map.of()));
+        assertEquals(List.of(), SiteFaults.aboveLimit(losses, 256L << 20));
         assertEquals(
                 List.of("above has 67108865 bytes; the limit is 67108864"),
-                SiteFaults.aboveLimit(losses, Map.of("dr.lag.bytesMax", "64MiB")));
+                SiteFaults.aboveLimit(losses, 64L << 20));
     }
 }

@@ -10,6 +10,7 @@ import io.waystation.drill.cluster.SiteLayout;
 import io.waystation.launcher.cli.SettingOptions;
 import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.StartException;
+import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -164,7 +165,9 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
     void run(LocalCluster cluster) {
         long from = seed == null ? ThreadLocalRandom.current().nextInt(1_000_000) : seed;
         DrillOptions options =
-                new DrillOptions(plan(), chosen(), rounds, from, rate, Duration.ofMinutes(minutes));
+                withLossLimit(
+                        new DrillOptions(
+                                plan(), chosen(), rounds, from, rate, Duration.ofMinutes(minutes)));
         progress().accept("seed " + from);
         try {
             DrillReport found = new Drill(options, cluster, Map.of(), progress()).run();
@@ -183,5 +186,13 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
                 cluster.stop();
             }
         }
+    }
+
+    private static DrillOptions withLossLimit(DrillOptions options) {
+        Object limit =
+                SettingsCatalog.find("dr.lag.bytesMax")
+                        .orElseThrow()
+                        .valueIn(options.plan().settings());
+        return options.withSiteLossBytesMax(((Number) limit).longValue());
     }
 }
