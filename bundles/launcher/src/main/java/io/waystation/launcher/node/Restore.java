@@ -3,8 +3,10 @@ package io.waystation.launcher.node;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
+import io.waystation.spi.NodeId;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupSettings;
+import io.waystation.spi.store.RestoredGroup;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.RestorePoint;
 import io.waystation.store.lmdb.env.Folders;
@@ -14,14 +16,22 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** Makes backups the data of a node that does not run. A refusal is a {@link StartException}. */
-public record Restore(Home home, Settings settings) {
+/**
+ * Makes backups the data of a node that does not run. A refusal is a {@link StartException}.
+ *
+ * @param unlisted the groups to restore that {@code broker.groups} does not name
+ */
+public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted) {
+    private static final String MEMBERS = ".members";
+
     /**
      * As after a site failover: more than the lost cluster is assumed to have written since the
      * backup.
@@ -31,6 +41,51 @@ public record Restore(Home home, Settings settings) {
     @FunctionalInterface
     interface FileWork {
         void run() throws IOException;
+    }
+
+    public Restore(Home home, Settings settings) {
+        this(home, settings, List.of());
+    }
+
+    /**
+     * Returns a restore that includes the groups that were created at run time. Each keeps its
+     * nodes if the cluster has them all, and otherwise gets those of the first configured group.
+     * All nodes reach the same result.
+     *
+     * @param configuration of the backup; may be empty
+     */
+    public Restore including(List<Backup> backups, Map<String, String> configuration) {
+        String[] listed = (String[]) settings.value("broker.groups");
+        if (!isClustered() || listed.length == 0) {
+            return this;
+        }
+        List<NodeId> nodes =
+                Stream.of((String[]) settings.value("cluster.nodes"))
+                        .map(node -> new NodeId(node.split("@", 2)[0]))
+                        .toList();
+        String fallback = listed[0].split("@", 2)[1];
+        List<RestoredGroup> found = new ArrayList<>();
+        for (Backup backup : backups) {
+            if (!configuredGroups().containsKey(group(backup))) {
+                List<NodeId> members =
+                        nodes(
+                                configuration.getOrDefault(
+                                        "group." + group(backup) + MEMBERS, fallback));
+                String strategy = backup.origin().strategy();
+                found.add(
+                        new RestoredGroup(
+                                backup.origin().group(),
+                                strategy.equals("single")
+                                        ? settings.text("broker.strategy")
+                                        : strategy,
+                                nodes.containsAll(members) ? members : nodes(fallback)));
+            }
+        }
+        return new Restore(home, settings, List.copyOf(found));
+    }
+
+    private static List<NodeId> nodes(String members) {
+        return Stream.of(members.split("\\+", -1)).map(NodeId::new).toList();
     }
 
     /** Returns whether the node belongs to a cluster. */
@@ -84,7 +139,7 @@ public record Restore(Home home, Settings settings) {
                 .toList();
     }
 
-    /** Returns the groups in the settings, each with whether this node has a replica of it. */
+    /** Returns the groups to restore, each with whether this node has a replica of it. */
     private Map<String, Boolean> configuredGroups() {
         Map<String, Boolean> groups = new TreeMap<>();
         for (String entry : (String[]) settings.value("broker.groups")) {
@@ -93,6 +148,11 @@ public record Restore(Home home, Settings settings) {
                     parts[0],
                     List.of(parts[1].split("\\+", -1)).contains(settings.text("node.id")));
         }
+        unlisted.forEach(
+                group ->
+                        groups.put(
+                                group.name().value(),
+                                group.members().contains(new NodeId(settings.text("node.id")))));
         return groups.isEmpty() ? Map.of(settings.text("broker.group"), true) : groups;
     }
 
@@ -152,6 +212,8 @@ public record Restore(Home home, Settings settings) {
                             () -> {
                                 markNew();
                                 stage(saved);
+                                RestoredGroup.write(
+                                        home.data().resolve(RestoredGroup.PENDING), unlisted);
                             });
             return;
         }
@@ -170,8 +232,9 @@ public record Restore(Home home, Settings settings) {
     private void stage(@Nullable BackupSettings saved) throws IOException {
         Path file = home.data().resolve(BackupSettings.PENDING);
         if (saved != null) {
-            new BackupSettings(saved.values(), applicable(saved.configuration()), "")
-                    .write(file, "");
+            Map<String, String> configuration = applicable(saved.configuration());
+            configuration.keySet().removeIf(key -> key.endsWith(MEMBERS));
+            new BackupSettings(saved.values(), configuration, "").write(file, "");
         }
     }
 }

@@ -11,6 +11,7 @@ import io.waystation.management.transfer.SiteSettings;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.store.BackupSettings;
+import io.waystation.spi.store.RestoredGroup;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,8 @@ public final class DataProtection {
     }
 
     private boolean isRestoring() {
-        return Files.exists(data.resolve(BackupSettings.PENDING));
+        return Files.exists(data.resolve(BackupSettings.PENDING))
+                || Files.exists(data.resolve(RestoredGroup.PENDING));
     }
 
     private void poll() {

@@ -10,6 +10,7 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupSettings;
+import io.waystation.spi.store.RestoredGroup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,7 @@ public final class SettingsBackup {
 
     private final KeyValueCache store;
     private final Optional<DocumentPart> document;
+    private final Optional<GroupRestore> groups;
     private final Path data;
     private final String passphraseFile;
     private String lastProblem = "";
@@ -57,6 +59,7 @@ public final class SettingsBackup {
         this.store = store;
         this.document =
                 controller.map(cluster -> new DocumentPart(cluster, SettingsBackup::isPortable));
+        this.groups = controller.map(GroupRestore::new);
         this.data = data;
         this.passphraseFile = passphraseFile;
     }
@@ -80,11 +83,11 @@ public final class SettingsBackup {
             for (SettingsSection section : SettingsSection.values()) {
                 values.putAll(section.select(store.now().values()));
             }
+            Map<String, String> configuration =
+                    new TreeMap<>(document.flatMap(DocumentPart::read).orElse(Map.of()));
+            groups.map(GroupRestore::members).ifPresent(configuration::putAll);
             byte[] node = Files.readAllBytes(data.resolveSibling("etc/waystation.properties"));
-            new BackupSettings(
-                            values,
-                            document.flatMap(DocumentPart::read).orElse(Map.of()),
-                            new String(node, StandardCharsets.UTF_8))
+            new BackupSettings(values, configuration, new String(node, StandardCharsets.UTF_8))
                     .write(
                             file,
                             passphraseFile.isEmpty()
@@ -99,13 +102,16 @@ public final class SettingsBackup {
         }
     }
 
-    /** Imports the settings that a restore has left, if any. Call it periodically. */
+    /** Imports the groups and settings that a restore has left, if any. Call it periodically. */
     public synchronized void importPending(Optional<ClusterId> cluster) {
         Path file = data.resolve(BackupSettings.PENDING);
-        if (Files.notExists(file)) {
-            return;
-        }
         try {
+            boolean hasGroups =
+                    groups.isEmpty()
+                            || groups.get().createPending(data.resolve(RestoredGroup.PENDING));
+            if (!hasGroups || Files.notExists(file)) {
+                return;
+            }
             BackupSettings restored = BackupSettings.read(file, "");
             if (document.isEmpty()) {
                 store.change(shared -> changes(shared, restored));

@@ -34,7 +34,8 @@ import javax.crypto.spec.SecretKeySpec;
  * a passphrase the key is public, and only protects against damage.
  *
  * @param values accounts, API tokens, client users and console settings
- * @param configuration the configuration document, without the keys that name nodes
+ * @param configuration the configuration document, without the keys that name nodes other than the
+ *     members of groups
  * @param nodeSettings the text of the node's settings file
  */
 public record BackupSettings(

@@ -3,6 +3,7 @@ package io.waystation.system.drill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.client.Admin;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
@@ -24,7 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
 final class ClusterBackupTest {
     private static final String TOPIC = "orders";
     private static final int GROUPS = 3;
+    private static final String CREATED = "later";
 
     @TempDir Path directory;
 
@@ -51,6 +53,10 @@ final class ClusterBackupTest {
                 api.createUsers();
             }
             nodes.ask("n1", "config", "set", "group.g1.retentionHours=720");
+            nodes.ask(
+                    "n1", "broker-group", "create", CREATED, "--members=n2+n3", "--strategy=raft");
+            nodes.ask("n1", "config", "set", "group." + CREATED + ".retentionHours=360");
+            Set<String> unused = digests(nodes);
             nodes.ask("n1", "topic", "create", TOPIC);
             send(nodes);
             nodes.ask("n2", "backup", "create", "--to", base);
@@ -89,6 +95,8 @@ final class ClusterBackupTest {
                     List.of(ConsoleApi.USER),
                     api.get("/client-users").findValuesAsText("accessKey"));
             assertTrue(api.get("/configuration").toString().contains("\"720\""));
+            assertTrue(api.get("/configuration").toString().contains("\"360\""));
+            assertTrue(Files.notExists(nodes.home("n1").resolve("data/groups/" + CREATED)));
         }
     }
 
@@ -116,33 +124,43 @@ final class ClusterBackupTest {
         }
     }
 
-    /** Waits until the replicas of each group agree on position and state digest. */
+    /** Waits until the replicas of each group agree on the state digest. */
     private static Set<String> digests(ThreeNodes nodes) {
         try (Waystation client = nodes.connect()) {
             return Awaitility.await()
                     .atMost(ThreeNodes.LIMIT)
                     .ignoreExceptions()
                     .until(
-                            () ->
-                                    nodes.cluster()
-                                            .status()
-                                            .replicas()
-                                            .map(
-                                                    replica ->
-                                                            replica.group()
-                                                                    + " "
-                                                                    + replica.committed()
-                                                                    + " "
-                                                                    + client.admin()
-                                                                            .stateDigest(
-                                                                                    replica
-                                                                                            .broker()))
-                                            .collect(Collectors.toSet()),
+                            () -> digestsOf(client.admin()),
                             found ->
-                                    found.size() == GROUPS
+                                    found.size() == GROUPS + 1
                                             && found.stream()
                                                     .noneMatch(digest -> digest.endsWith(" ")));
         }
+    }
+
+    private static Set<String> digestsOf(Admin admin) {
+        Set<String> digests = new TreeSet<>();
+        admin.cluster()
+                .brokers()
+                .forEach(
+                        (group, broker) -> {
+                            if (!broker.addresses().containsKey(0L)
+                                    || broker.addresses().size()
+                                            < (group.equals(CREATED) ? 2 : 3)) {
+                                throw new IllegalStateException(
+                                        "A replica is missing: " + broker.addresses());
+                            }
+                            broker.addresses()
+                                    .values()
+                                    .forEach(
+                                            address ->
+                                                    digests.add(
+                                                            group
+                                                                    + " "
+                                                                    + admin.stateDigest(address)));
+                        });
+        return digests;
     }
 
     private static void restoreAll(ThreeNodes nodes, String... arguments) throws Exception {

@@ -14,6 +14,7 @@ import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.Restore;
 import io.waystation.launcher.node.StoredBackups;
 import io.waystation.spi.store.BackupSettings;
+import io.waystation.spi.store.RestoredGroup;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.RestorePoint;
 
@@ -115,11 +116,11 @@ final class RestoreCommand implements Callable<Integer> {
                     "--base requires --until: every backup restores without its base");
         }
         Home home = GlobalOptions.of(spec).home();
-        Restore restore = new Restore(home, Settings.load(home.settings(), settings.overrides()));
-        List<Backup> backups =
-                restore.select(read(Stream.concat(Stream.of(directory), further.stream())));
+        Restore listed = new Restore(home, Settings.load(home.settings(), settings.overrides()));
+        List<Backup> all = read(Stream.concat(Stream.of(directory), further.stream()));
+        List<Backup> backups = listed.including(all, Map.of()).select(all);
         if (isDryRun) {
-            return StoredBackups.reportingErrors(() -> run(restore, backups));
+            return StoredBackups.reportingErrors(() -> run(listed, all, listed.replaced(backups)));
         }
         home.create(Installation.find());
         try (NodeLock _ =
@@ -130,7 +131,7 @@ final class RestoreCommand implements Callable<Integer> {
                                                 "A node is running in "
                                                         + home.root()
                                                         + ": stop it first"))) {
-            return StoredBackups.reportingErrors(() -> run(restore, backups));
+            return StoredBackups.reportingErrors(() -> run(listed, all, listed.replaced(backups)));
         }
     }
 
@@ -138,15 +139,18 @@ final class RestoreCommand implements Callable<Integer> {
         return directories.flatMap(each -> StoredBackups.read(each).stream()).toList();
     }
 
-    private int run(Restore restore, List<Backup> backups) throws IOException {
-        List<Path> replaced = restore.replaced(backups);
+    private int run(Restore listed, List<Backup> all, List<Path> replaced) throws IOException {
         if (!replace && !isDryRun && !replaced.isEmpty()) {
             throw new StartException(
                     replaced.getFirst()
                             + " holds data. Nothing was changed: use --replace to delete it, or"
                             + " --dry-run to preview");
         }
-        BackupSettings saved = savedSettings(restore);
+        BackupSettings saved = savedSettings(listed);
+        Map<String, String> configuration = saved == null ? Map.of() : saved.configuration();
+        Restore restore = listed.including(all, configuration);
+        describe(restore, configuration);
+        List<Backup> backups = restore.select(all);
         Table table = BackupTable.empty();
         List<RestorePoint> points = new ArrayList<>();
         for (Backup backup : backups) {
@@ -203,11 +207,19 @@ final class RestoreCommand implements Callable<Integer> {
             System.err.println(problem + "; only the groups are restored");
             return null;
         }
-        Map<String, String> omitted = new TreeMap<>(saved.configuration());
+        return saved;
+    }
+
+    private static void describe(Restore restore, Map<String, String> configuration) {
+        for (RestoredGroup group : restore.unlisted()) {
+            System.err.printf(
+                    "Group %s is not in broker.groups; it will be created on %s with strategy %s%n",
+                    group.name(), group.members(), group.strategy());
+        }
+        Map<String, String> omitted = new TreeMap<>(configuration);
         omitted.keySet().removeAll(restore.applicable(omitted).keySet());
         if (!omitted.isEmpty()) {
             System.err.println("Not applicable to this node, and not restored: " + omitted);
         }
-        return saved;
     }
 }

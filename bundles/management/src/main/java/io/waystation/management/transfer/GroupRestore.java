@@ -1,0 +1,77 @@
+package io.waystation.management.transfer;
+
+import io.waystation.controller.Configuration;
+import io.waystation.controller.PortAllocator;
+import io.waystation.controller.TopologyChange;
+import io.waystation.management.state.Controller;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.RestoredGroup;
+import io.waystation.spi.topology.GroupDefinition;
+import io.waystation.spi.topology.Topology;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Carries groups that were created at run time through a backup and a restore. Thread-safe; blocks.
+ */
+record GroupRestore(Controller controller) {
+    /** Returns each group's members as values of the configuration document. */
+    Map<String, String> members() {
+        Map<String, String> members = new TreeMap<>();
+        controller.view().stream()
+                .flatMap(view -> view.state().topology().groups().values().stream())
+                .forEach(
+                        group ->
+                                members.put(
+                                        Configuration.key(group.name(), Configuration.MEMBERS),
+                                        group.members().stream()
+                                                .map(NodeId::value)
+                                                .collect(Collectors.joining("+"))));
+        return members;
+    }
+
+    /**
+     * Creates the groups of a file and deletes it. Idempotent; returns false if it is too early.
+     */
+    boolean createPending(Path file) throws IOException {
+        if (Files.notExists(file)) {
+            return true;
+        }
+        for (RestoredGroup group : RestoredGroup.read(file)) {
+            Topology topology = controller.view().map(view -> view.state().topology()).orElse(null);
+            // The configured groups come first: one of them is the JMS home.
+            if (topology == null
+                    || topology.jmsHome() == null
+                    || !topology.nodes().keySet().containsAll(group.members())) {
+                return false;
+            }
+            if (!topology.groups().containsKey(group.name())
+                    && !topology.deletedGroups().contains(group.name())) {
+                create(group, topology);
+            }
+        }
+        DurableFiles.delete(file);
+        return true;
+    }
+
+    private void create(RestoredGroup group, Topology topology) {
+        GroupDefinition definition =
+                new GroupDefinition(
+                        group.name(),
+                        group.members(),
+                        group.strategy(),
+                        PortAllocator.allocate(topology, group.name()),
+                        GroupDefinition.Origin.CREATED,
+                        false);
+        controller.changeTopology(
+                "restore",
+                new TopologyChange.CreateGroup(
+                        definition, Map.of("minInSync", group.members().size() > 1 ? "2" : "1")));
+    }
+}

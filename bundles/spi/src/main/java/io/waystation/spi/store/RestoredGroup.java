@@ -1,0 +1,61 @@
+package io.waystation.spi.store;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.file.DurableFiles;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A restored broker group that is not in {@code broker.groups}, and that the new cluster has yet to
+ * create. Immutable.
+ *
+ * @param members the nodes that have restored its store
+ */
+public record RestoredGroup(GroupName name, String strategy, List<NodeId> members) {
+    /**
+     * The file in the data directory, with one line {@code name strategy node node...} per group.
+     */
+    public static final String PENDING = "restored-groups";
+
+    public RestoredGroup {
+        members = List.copyOf(members);
+    }
+
+    /** Durably replaces the file, or deletes it if there are no groups. */
+    public static void write(Path file, List<RestoredGroup> groups) throws IOException {
+        if (groups.isEmpty()) {
+            DurableFiles.delete(file);
+            return;
+        }
+        StringBuilder text = new StringBuilder();
+        for (RestoredGroup group : groups) {
+            text.append(group.name).append(' ').append(group.strategy);
+            group.members.forEach(node -> text.append(' ').append(node));
+            text.append('\n');
+        }
+        DurableFiles.replace(file, text.toString());
+    }
+
+    /** Reads the file; a malformed line is an {@link IOException}. */
+    public static List<RestoredGroup> read(Path file) throws IOException {
+        List<RestoredGroup> groups = new ArrayList<>();
+        for (String line : Files.readAllLines(file)) {
+            String[] words = line.split(" ", -1);
+            if (words.length < 3) {
+                throw new IOException(file + " is damaged. Restore the backup again");
+            }
+            groups.add(
+                    new RestoredGroup(
+                            new GroupName(words[0]),
+                            words[1],
+                            Stream.of(words).skip(2).map(NodeId::new).toList()));
+        }
+        return groups;
+    }
+}
