@@ -84,7 +84,9 @@ final class JmsRepublishTest {
         }
 
         assertEquals(List.of(chunk + 1), bodies(0, 0).stream().map(String::length).toList());
-        client.manage(JmsCommand.PURGE, new JmsFields().with(JmsField.DESTINATION, QUEUE));
+        client.manage(
+                JmsCommand.DELETE_DESTINATION, new JmsFields().with(JmsField.DESTINATION, QUEUE));
+        node.pass(3_000);
         assertFalse(node.hasRows(Table.PAYLOAD));
     }
 
