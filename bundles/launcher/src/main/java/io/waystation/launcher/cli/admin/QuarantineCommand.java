@@ -150,8 +150,8 @@ public final class QuarantineCommand extends CommandGroup {
             description = {
                 "Appends the quarantined messages to their queues.",
                 "Messages whose producer-assigned id is already stored are skipped, so the command"
-                        + " can be repeated. Delayed, transactional and system messages are not"
-                        + " republished."
+                    + " can be repeated. Scheduled messages are republished once they are due, and"
+                    + " transactional ones if they were committed."
             })
     static final class Republish extends OfTail {
         @Option(

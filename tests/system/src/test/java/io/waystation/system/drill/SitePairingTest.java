@@ -1,0 +1,133 @@
+package io.waystation.system.drill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.drill.cluster.FreePorts;
+import io.waystation.system.client.ClientVersion;
+import io.waystation.system.client.Outcome;
+import io.waystation.system.client.Outgoing;
+import io.waystation.system.client.Producer;
+import io.waystation.system.client.PushOptions;
+import io.waystation.system.client.RocketClient;
+import io.waystation.system.release.ConsoleApi;
+import io.waystation.system.server.CommandLine;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Two clusters that are paired on the command line, through a failover and the republishing. */
+@DisabledIfSystemProperty(named = "server", matches = "rocketmq")
+@Tag("full")
+final class SitePairingTest {
+    private static final String TOPIC = "orders";
+    private static final String NODE = "n1";
+
+    @Test
+    void pairedSitesFailOverAndRepublishScheduledAndCommittedMessages(@TempDir Path directory)
+            throws Exception {
+        int port = FreePorts.row(2);
+        try (ThreeNodes east = site(port);
+                ThreeNodes west = site(port + 1)) {
+            east.start();
+            west.start();
+            String token =
+                    administer(
+                            east,
+                            "dr pair --site east --mirror west --mirror-nodes 127.0.0.1:"
+                                    + (port + 1));
+            assertTrue(
+                    administer(
+                                    west,
+                                    "dr join "
+                                            + Files.writeString(directory.resolve("token"), token))
+                            .contains("west"));
+            west.cluster().restart(NODE, ThreeNodes.LIMIT);
+            east.cluster().restart(NODE, ThreeNodes.LIMIT);
+            east.ask(NODE, "topic", "create", TOPIC);
+            east.ask(NODE, "dr", "reseed", "--site=west", "--group=g1", "--yes");
+            east.ask(NODE, "dr", "switchover", "--to=west", "--yes");
+
+            east.cluster().kill(NODE);
+            sendDeferred(west);
+            west.cluster().kill(NODE);
+            east.cluster().restart(NODE, ThreeNodes.LIMIT);
+            east.ask(NODE, "dr", "failover", "--to=east", "--yes");
+            west.cluster().restart(NODE, ThreeNodes.LIMIT);
+            west.await(
+                    "the seeding",
+                    () -> west.ask(NODE, "dr", "status").toString().contains("mirroring"));
+
+            String tail = west.ask(NODE, "quarantine", "list").at("/0/id").asText();
+            String first = west.ask(NODE, "quarantine", "republish", tail).toString();
+            assertTrue(first.contains("not due yet"), first);
+            try (RocketClient client = ClientVersion.V5_5_0.connect(east.cluster().nameServers())) {
+                awaitBodies(client);
+            }
+            List<String> repeated =
+                    west.ask(NODE, "quarantine", "republish", tail).findValuesAsText("result");
+            assertTrue(
+                    repeated.contains("stored already") && !repeated.contains("stored"),
+                    repeated::toString);
+        }
+    }
+
+    private static void sendDeferred(ThreeNodes site) {
+        try (RocketClient client = ClientVersion.V5_5_0.connect(site.cluster().nameServers())) {
+            Producer producer = client.producer("P");
+            Awaitility.await()
+                    .atMost(ThreeNodes.LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> producer.send(Outgoing.of(TOPIC, "due").delayed(1)).ok());
+            producer.send(Outgoing.of(TOPIC, "in two hours").delayed(18));
+            client.transactionProducer("T", _ -> Outcome.COMMIT)
+                    .send(Outgoing.of(TOPIC, "committed"), Outcome.COMMIT);
+            awaitBodies(client);
+        }
+    }
+
+    private static ThreeNodes site(int port) {
+        return ThreeNodes.beginningWithOne(Map.of("dr.port", "" + port, "broker.minInSync", "1"));
+    }
+
+    private static String administer(ThreeNodes site, String command) throws Exception {
+        try (ConsoleApi api = new ConsoleApi(site.home(NODE))) {
+            api.createUsers();
+        }
+        Properties state = new Properties();
+        state.load(new StringReader(Files.readString(site.home(NODE).resolve("data/node.state"))));
+        CommandLine.Outcome outcome =
+                CommandLine.run(
+                        Map.of("WAYSTATION_PASSWORD", ConsoleApi.SECRET),
+                        "",
+                        (command
+                                        + " --user "
+                                        + ConsoleApi.USER
+                                        + " --console "
+                                        + state.getProperty("role.console"))
+                                .split(" "));
+        assertEquals(0, outcome.code(), outcome::err);
+        return outcome.out();
+    }
+
+    private static void awaitBodies(RocketClient client) {
+        List<String> bodies = new CopyOnWriteArrayList<>();
+        client.pushConsumer(PushOptions.of("C", TOPIC), message -> bodies.add(message.body()));
+        Awaitility.await()
+                .atMost(ThreeNodes.LIMIT)
+                .until(
+                        () -> bodies.stream().distinct().sorted().toList(),
+                        List.of("committed", "due")::equals);
+    }
+}
