@@ -6,7 +6,6 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.replication.KeptMessage;
 import io.waystation.spi.replication.KeptMessage.Kind;
-import io.waystation.wire.message.StoredMessage;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,7 +60,7 @@ public final class RecordMessages {
             switch (entries.kind()) {
                 case EntryKind.MESSAGE -> {
                     ByteBuffer message = MessageEntry.message(entries.entry());
-                    messages.add(enqueued(term, message));
+                    messages.add(new KeptMessage(kind(message), term, message));
                 }
                 case EntryKind.TIMER -> messages.add(scheduled(term, entries));
                 case EntryKind.HALF ->
@@ -76,6 +75,15 @@ public final class RecordMessages {
                         messages.add(new KeptMessage(Kind.DELIVERED, term, last.message()));
                     }
                 }
+                case EntryKind.HALF_END -> {
+                    // The new master resolves a transaction itself if it began before the tail.
+                    if (isAfterMessage
+                            && messages.getLast().kind() == Kind.DELIVERED
+                            && endedPosition(entries) >= start) {
+                        KeptMessage committed = messages.removeLast();
+                        messages.add(new KeptMessage(Kind.DELIVERED, term, committed.message(), 0));
+                    }
+                }
                 default -> {}
             }
             isAfterMessage = entries.kind() == EntryKind.MESSAGE;
@@ -88,18 +96,6 @@ public final class RecordMessages {
         boolean isCommitted =
                 (systemFlag & PendingWriter.TRANSACTION_MASK) == PendingWriter.TRANSACTION_COMMIT;
         return isCommitted ? Kind.DELIVERED : Kind.SENT;
-    }
-
-    /** The new master resolves a transaction itself if the half message precedes the tail. */
-    private KeptMessage enqueued(Term term, ByteBuffer message) {
-        Kind kind = kind(message);
-        boolean isLost =
-                kind == Kind.SENT
-                        || new StoredMessage()
-                                        .wrap(message, message.position())
-                                        .preparedTransactionOffset()
-                                >= start;
-        return new KeptMessage(kind, term, message, isLost ? 0 : KeptMessage.NEVER);
     }
 
     private KeptMessage scheduled(Term term, BatchRecord.Entries timer) {
