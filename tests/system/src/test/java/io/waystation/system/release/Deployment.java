@@ -41,9 +41,12 @@ final class Deployment implements AutoCloseable {
     private LocalCluster cluster;
 
     Deployment(Release release, String strategy, int groups, Path folder) {
+        this(release, strategy, strategy.equals(ClusterPlan.SINGLE) ? 1 : 3, groups, folder);
+    }
+
+    Deployment(Release release, String strategy, int nodes, int groups, Path folder) {
         this.folder = folder;
         this.release = release;
-        int nodes = strategy.equals(ClusterPlan.SINGLE) ? 1 : 3;
         cluster =
                 LocalCluster.create(
                         folder,

@@ -17,16 +17,18 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/** The data directories of killed nodes of the previous release, and what they must contain. */
-record Fixture(String strategy) {
+/** The data directories of killed nodes of a release, and what they must contain. */
+record Fixture(Path directory, String strategy) {
 
     static final String BACKUP = "backup";
     private static final String EXPECTED = "expected.json";
 
-    /** Omits the OSGi cache, the process id and preallocated empty journal files. */
+    /**
+     * Omits the OSGi cache, the process id, the disk reserve and preallocated empty journal files.
+     */
     private static final Pattern STORED =
             Pattern.compile(
-                    "expected.json|backup/.*|n[0-9]/data/(?!container/|node.state|.*/spare-).*");
+                    "expected.json|backup/.*|n[0-9]/data/(?!container/|emergency-reserve|node.state|.*/spare-).*");
 
     /**
      * The content of a fixture.
@@ -35,13 +37,18 @@ record Fixture(String strategy) {
      */
     record Expected(SampleData data, Map<String, JsonNode> responses) {}
 
+    /** A fixture of the previous release. */
+    Fixture(String strategy) {
+        this(Release.RECORDED, strategy);
+    }
+
     /** The golden file with the {@link OutputShapes} of the previous release on this fixture. */
     Path shapes() {
-        return Release.RECORDED.resolve("output-" + strategy + ".txt");
+        return directory.resolve("output-" + strategy + ".txt");
     }
 
     private Path archive() {
-        return Release.RECORDED.resolve("home-" + strategy + ".zip");
+        return directory.resolve("home-" + strategy + ".zip");
     }
 
     void pack(Path folder, Expected expected) throws IOException {
