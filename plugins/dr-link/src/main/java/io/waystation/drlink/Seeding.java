@@ -162,7 +162,7 @@ final class Seeding {
                                 replica -> Set.copyOf(replica.group().members()).equals(present))) {
             throw new WaystationException(
                     Category.RETRY,
-                    "Seeding needs the replicas %s to run, to be in dr.nodes and to agree on broker.groups; found %s"
+                    "Seeding needs the replicas %s to run, to be in dr.nodes and to agree on the members; found %s"
                             .formatted(context.group().members(), present));
         }
     }

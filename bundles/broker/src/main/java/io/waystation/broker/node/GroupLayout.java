@@ -150,6 +150,11 @@ final class GroupLayout {
         }
 
         @Override
+        public List<NodeId> members() {
+            return GroupLayout.this.members(group);
+        }
+
+        @Override
         public boolean isDraining() {
             return topology.current().isDraining(group);
         }

@@ -1,6 +1,7 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.replica.PlacementFolder;
 import io.waystation.broker.replica.RestoredStore;
 import io.waystation.broker.site.HostedSite;
 import io.waystation.spi.WaystationException;
@@ -33,7 +34,7 @@ public final class HostedGroup implements AutoCloseable {
 
     private static final int TASKS_MAX = 16;
 
-    private final BrokerOptions options;
+    private volatile BrokerOptions options;
     private final NodeServices node;
     private final SerialExecutor executor;
     private final HostedSite site;
@@ -63,7 +64,7 @@ public final class HostedGroup implements AutoCloseable {
                 new HostedSite(
                         new HostedSite.Options(
                                 options.group(),
-                                options.members(),
+                                () -> options.withCurrentMembers().members(),
                                 options.folder(),
                                 options.replicas().quarantineBytesMax()),
                         node.stores(),
@@ -256,6 +257,7 @@ public final class HostedGroup implements AutoCloseable {
     private final class SeedHost implements HostedSite.Host {
         @Override
         public void closeBroker() {
+            adoptCurrentMembers();
             Broker old;
             synchronized (HostedGroup.this) {
                 old = broker;
@@ -265,6 +267,18 @@ public final class HostedGroup implements AutoCloseable {
                 throw new WaystationException(Category.RETRY, "The replica is being reopened");
             }
             close(old);
+        }
+
+        /**
+         * A snapshot has no membership history, so the group restarts with its current replicas.
+         */
+        private void adoptCurrentMembers() {
+            BrokerOptions current = options.withCurrentMembers();
+            if (!Set.copyOf(current.members()).equals(Set.copyOf(options.members()))) {
+                new PlacementFolder(current.folder().resolve("..").normalize())
+                        .keep(current.group(), current.members());
+                options = current;
+            }
         }
 
         @Override

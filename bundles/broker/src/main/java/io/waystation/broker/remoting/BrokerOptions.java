@@ -119,6 +119,35 @@ public record BrokerOptions(
         return own;
     }
 
+    /** Returns these options with the topology's current members, if this node is one of them. */
+    public BrokerOptions withCurrentMembers() {
+        List<NodeId> current = topology.members();
+        if (replicas.isAlone() || !current.contains(node)) {
+            return this;
+        }
+        Replicas changed =
+                new Replicas(
+                        current,
+                        replicas.slaveId,
+                        replicas.options,
+                        replicas.quarantineBytesMax,
+                        replicas.forcesToDevice);
+        return new BrokerOptions(
+                node,
+                zone,
+                cluster,
+                group,
+                bind,
+                advertisedHost,
+                folder,
+                strategy,
+                changed,
+                topics,
+                retention,
+                pending,
+                topology);
+    }
+
     /** All nodes that have a replica of the group. */
     public List<NodeId> members() {
         return replicas.isAlone() ? List.of(node) : replicas.members;

@@ -1,6 +1,7 @@
 package io.waystation.broker.remoting;
 
 import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
 
 import java.util.List;
 
@@ -8,6 +9,13 @@ import java.util.List;
 public interface GroupTopology {
     /** Returns all broker groups, the JMS home first; none until the home is agreed. */
     List<GroupName> clusterGroups();
+
+    /**
+     * Returns the nodes that have a replica now; none if the topology does not define the group.
+     */
+    default List<NodeId> members() {
+        return List.of();
+    }
 
     /** Returns whether the group refuses new messages because it is about to be deleted. */
     default boolean isDraining() {

@@ -141,7 +141,7 @@ final class HostedSeed implements MirrorSeed {
                             era.strategy(),
                             era.since(),
                             LogEnd.of(log.bounds()),
-                            options.members(),
+                            options.members().get(),
                             true,
                             log.bounds().lastIndex())
                     .keep(log.meta());

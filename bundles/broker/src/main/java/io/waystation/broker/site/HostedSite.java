@@ -14,6 +14,7 @@ import io.waystation.spi.store.GroupStoreProvider;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** One replica as a link sees it, across the restarts of its broker. Thread-safe. */
 public final class HostedSite implements SiteGroup {
@@ -29,7 +30,10 @@ public final class HostedSite implements SiteGroup {
      * @param directory of its store
      */
     public record Options(
-            GroupName group, List<NodeId> members, Path directory, long quarantineBytesMax) {}
+            GroupName group,
+            Supplier<List<NodeId>> members,
+            Path directory,
+            long quarantineBytesMax) {}
 
     /** Closes and reopens the replica's broker. */
     public interface Host {
@@ -78,7 +82,7 @@ public final class HostedSite implements SiteGroup {
 
     @Override
     public List<NodeId> members() {
-        return options.members;
+        return options.members.get();
     }
 
     @Override

@@ -158,6 +158,36 @@ final class DisasterRecoveryTest {
 
     @Test
     @Tag("full")
+    void aSiteWhoseReplicasChangedIsSeededInPlace() throws Exception {
+        try (LocalSites sites = new LocalSites()) {
+            String atA =
+                    sites.start("--nodes 2 --groups 1 -Dbroker.minInSync=1 --strategy raft")
+                            .split(";", -1)[0];
+            try (RocketClient client = ClientVersion.V5_5_0.connect(atA)) {
+                send(client.producer("P"), "before");
+            }
+            String slave =
+                    sites.json("a1", "broker-group list").at("/0/master").asText().equals("a1")
+                            ? "a2"
+                            : "a1";
+            succeed(sites, "broker-group remove-replica g1 " + slave);
+            eventually().until(() -> Files.notExists(sites.home(slave).resolve("data/groups/g1")));
+            succeed(sites, "dr switchover --to b --yes");
+            succeed(sites, "dr reseed --site a --group g1 --yes");
+            succeed(sites, "dr switchover --to a --yes");
+            try (RocketClient client = ClientVersion.V5_5_0.connect(atA)) {
+                send(client.producer("P"), "after");
+            }
+            assertStored(atA);
+        }
+    }
+
+    private static void succeed(LocalSites sites, String command) {
+        eventually().until(() -> sites.run("a1", command), outcome -> outcome.code() == 0);
+    }
+
+    @Test
+    @Tag("full")
     void theRunbookWorksAsPrinted() throws Exception {
         String manual = Files.readString(Locations.root().resolve("docs/disaster-recovery.md"));
         List<String> commands =
