@@ -14,7 +14,7 @@ import java.util.Optional;
 public record ConsumerGroup(String name, int retriesMax, boolean mayConsume)
         implements Comparable<ConsumerGroup> {
 
-    public static final int NAME_CHARS_MAX = Names.GROUP_CHARS_MAX;
+    public static final int NAME_CHARS_MAX = Names.LONG_GROUP_CHARS_MAX;
 
     public static boolean isValidName(String name) {
         return Names.groupProblem(name) == null;

@@ -24,7 +24,10 @@ public final class Names {
     public static final int DERIVED_TOPIC_CHARS_MAX = 255;
     public static final int GROUP_CHARS_MAX = 120;
 
-    /** Retry and dead-letter topics of groups with up to 255 characters, as older clients allow. */
+    /** The limit that applies. RocketMQ's current clients stop at {@link #GROUP_CHARS_MAX}. */
+    public static final int LONG_GROUP_CHARS_MAX = 255;
+
+    /** Retry and dead-letter topics of groups with {@link #LONG_GROUP_CHARS_MAX} characters. */
     public static final int LONG_DERIVED_TOPIC_CHARS_MAX = 390;
 
     private static final String SYMBOLS = "%|-_";
@@ -42,7 +45,7 @@ public final class Names {
 
     /** What is wrong with a group's name, in a sentence for the client, or null if nothing is. */
     public static @Nullable String groupProblem(String name) {
-        return problem("group", name, SYMBOLS, GROUP_CHARS_MAX);
+        return problem("group", name, SYMBOLS, LONG_GROUP_CHARS_MAX);
     }
 
     private static @Nullable String problem(String what, String name, String symbols, int max) {

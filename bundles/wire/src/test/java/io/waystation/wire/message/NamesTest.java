@@ -31,8 +31,8 @@ class NamesTest {
         assertNotNull(Names.topicProblem("x".repeat(128)));
         assertNull(Names.topicProblem("%DLQ%" + "x".repeat(385)));
         assertNotNull(Names.topicProblem("%DLQ%" + "x".repeat(386)));
-        assertNull(Names.groupProblem("x".repeat(120)));
-        assertNotNull(Names.groupProblem("x".repeat(121)));
+        assertNull(Names.groupProblem("x".repeat(255)));
+        assertNotNull(Names.groupProblem("x".repeat(256)));
         assertNotNull(Names.groupProblem("g g"));
     }
 
