@@ -94,6 +94,11 @@ record NodePlan(Map<String, String> now) {
 
     /** Others can join it later, without a change on this node. */
     private Map<String, String> begun(NodeChoice wanted, Supplier<String> secret) {
+        if (wanted.strategy().equalsIgnoreCase("raft")) {
+            throw invalid(
+                    "A raft group cannot grow from one node. Choose sync, and change to raft when"
+                            + " the group has three replicas");
+        }
         return Map.of(
                 NODES,
                 self(wanted),

@@ -86,6 +86,11 @@ final class NodePlanTest {
         refuses("invalid or incomplete", choice("n2", "host2", "", invitation.substring(0, 40)));
     }
 
+    @Test
+    void refusesToCreateARaftGroupThatCouldNotGrow() {
+        refuses("Choose sync", choice("n1", "host1", "raft", ""));
+    }
+
     private static void refuses(String why, NodeChoice wanted) {
         ManagementException refused =
                 assertThrows(ManagementException.class, () -> changes(FIRST, wanted));
