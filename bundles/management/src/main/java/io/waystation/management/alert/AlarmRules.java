@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What of all that is known of a cluster is an alarm.
@@ -60,6 +61,14 @@ public record AlarmRules(long diskPercent, long lagBytes, long backlogMessages) 
                     }
                 });
         return found;
+    }
+
+    /** Returns alarms for nodes such as a witness, whose state no replica reveals. */
+    public static Map<Cause, Long> findSilentWithoutReplicas(
+            List<BrokerGroup> groups, List<String> disconnectedNodes) {
+        return disconnectedNodes.stream()
+                .filter(node -> groups.stream().noneMatch(group -> group.members().contains(node)))
+                .collect(Collectors.toMap(node -> new Cause(Kind.NODE_SILENT, node), _ -> 0L));
     }
 
     /** Those none of whose replicas answers. */

@@ -84,7 +84,7 @@ public final class RestartCoordinator implements ChannelListener {
     }
 
     /** Returns whether this node has a connection to another. */
-    boolean isConnected(String node) {
+    public boolean isConnected(String node) {
         NodeChannel open = channel;
         return open != null && open.isConnected(new NodeId(node));
     }

@@ -209,6 +209,13 @@ public final class Management {
                 new Sampler(
                         cluster,
                         new GroupReader(cluster, controller),
+                        () ->
+                                addresses(settings.node_id(), context).keySet().stream()
+                                        .filter(
+                                                node ->
+                                                        !node.equals(settings.node_id())
+                                                                && !restarts.isConnected(node))
+                                        .toList(),
                         history,
                         alarms,
                         shared.keyValues(),

@@ -33,6 +33,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Asks the cluster every ten seconds how it does, keeps the answers, finds the alarms in them, and
@@ -46,6 +47,7 @@ final class Sampler implements AutoCloseable {
 
     private final Cluster cluster;
     private final GroupReader reader;
+    private final Supplier<List<String>> disconnectedNodes;
     private final HistoryStore store;
     private final AlarmBoard board;
     private final KeyValueCache settings;
@@ -65,6 +67,7 @@ final class Sampler implements AutoCloseable {
     Sampler(
             Cluster cluster,
             GroupReader reader,
+            Supplier<List<String>> disconnectedNodes,
             HistoryStore store,
             AlarmBoard board,
             KeyValueCache settings,
@@ -74,6 +77,7 @@ final class Sampler implements AutoCloseable {
             InstantSource clock) {
         this.cluster = cluster;
         this.reader = reader;
+        this.disconnectedNodes = disconnectedNodes;
         this.store = store;
         this.traffic = store.traffic();
         this.board = board;
@@ -159,6 +163,7 @@ final class Sampler implements AutoCloseable {
             found.put(new Cause(Kind.NO_CONTROLLER, ""), 0L);
         }
         found.putAll(AlarmRules.in(settings.now()).find(groups, values));
+        found.putAll(AlarmRules.findSilentWithoutReplicas(groups, disconnectedNodes.get()));
         found.putAll(LastBackups.find(settings.now(), groups, nowMs));
         found.putAll(Certificates.find(settings.now(), nowMs));
         return found;

@@ -63,6 +63,9 @@ final class AlarmRulesTest {
                         new Cause(Kind.REPLICA_BEHIND, "g2@n1"), 70L,
                         new Cause(Kind.NO_MASTER, "g3"), 0L),
                 RULES.find(List.of(well, behind, masterless), Map.of()));
+        assertEquals(
+                Map.of(new Cause(Kind.NODE_SILENT, "witness"), 0L),
+                AlarmRules.findSilentWithoutReplicas(List.of(well), List.of("n1", "witness")));
     }
 
     @Test
