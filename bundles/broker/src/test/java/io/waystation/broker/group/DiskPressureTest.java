@@ -185,26 +185,29 @@ final class DiskPressureTest extends PopFixture {
     }
 
     @Test
-void aSlavesDiskDeletesOnlyConsumedMessagesAndRaisesTheAlarm() {
-start(0, DEFAULT);
-send("T", 620);
-consume("slow", "T", 20);
-group.engine.retentionControl().reportSlaveDisk(new DiskUsage(DISK_BYTES, 0));
-fillTo(10);
-assertEquals(600, left("T"));
-assertEquals(List.of("slow"), subjects("DISK_PRESSURE"));
-}
+    void aSlavesDiskDeletesOnlyConsumedMessagesAndRaisesTheAlarm() {
+        start(0, DEFAULT);
+        send("T", 620);
+        consume("slow", "T", 20);
+        group.engine.retentionControl().reportSlaveDisk(new DiskUsage(DISK_BYTES, 0));
+        fillTo(10);
+        assertEquals(600, left("T"));
+        assertEquals(List.of("slow"), subjects("DISK_PRESSURE"));
+    }
 
-@Test
-void anExplicitLimitAppliesOnlyToTheMastersDisk() {
-start(0, 85);
-send("T", 600);
-group.engine.retentionControl().reportSlaveDisk(new DiskUsage(DISK_BYTES, DISK_BYTES / 100 * 14));
-fillTo(10);
-assertEquals(600, left("T"));
-}
+    @Test
+    void anExplicitLimitAppliesOnlyToTheMastersDisk() {
+        start(0, 85);
+        send("T", 600);
+        group.engine
+                .retentionControl()
+                .reportSlaveDisk(new DiskUsage(DISK_BYTES, DISK_BYTES / 100 * 14));
+        fillTo(10);
+        assertEquals(600, left("T"));
+    }
 
-@Test void reservedBlocksAreNotUsedSpace() {
+    @Test
+    void reservedBlocksAreNotUsedSpace() {
         assertEquals(25, DiskUsage.of(1_000, 950, 150).percent());
     }
 
