@@ -59,7 +59,7 @@ final class TopologyConsoleTest {
                 assertEquals(Set.of(), messages.missing(nameServers));
 
                 page.press("#groups", "g2", "#delete-broker-group");
-                browser.click("#force input");
+                browser.click("#force label");
                 page.submit("Topic orders loses", "Broker group deleted");
                 browser.seeTextGone("#groups", "g2");
             }
