@@ -174,8 +174,9 @@ public final class Node {
         Set<Role> roles = rolesToRun(made.installedRoles());
         Ports.check(settings, roles);
         made.startRoles(PendingRestore.isReplayDue(home) ? Duration.ofDays(1) : START_LIMIT);
-        made.startPlugins();
         Components components = new Components(made.context(), made::isOurs);
+        components.throwIfAnyFailed();
+        made.startPlugins();
         Readiness readiness =
                 new Readiness(made.context(), components, roles, settings.text("broker.strategy"));
         Map<Role, String> endpoints = readiness.await();

@@ -23,9 +23,11 @@ import java.util.regex.Pattern;
  */
 final class BridgedLogger implements InvocationHandler {
 
-    /** What Declarative Services logs when a component's constructor or activate method throws. */
+    /** What Declarative Services logs when a component, or one that it needs, fails to start. */
     private static final Pattern ACTIVATION_FAILURE =
-            Pattern.compile("Error during instantiation|The activate method has thrown");
+            Pattern.compile(
+                    "Error during instantiation|The activate method has thrown|Could not get"
+                            + " service from ref");
 
     private final org.slf4j.Logger target;
     private final BooleanSupplier isStarting;

@@ -1,5 +1,6 @@
 package io.waystation.launcher.osgi;
 
+import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
 
 import org.osgi.framework.BundleContext;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
 public final class Components {
 
     private static final String CAUSED_BY = "Caused by: ";
+    private static final String DEPENDENCY_FAILED = "Unable to get service for reference";
 
     private final BundleContext context;
     private final LongPredicate ours;
@@ -32,8 +34,10 @@ public final class Components {
         this.ours = ours;
     }
 
-    /** Components of the installation whose constructor threw, each with why. */
-    List<String> failures() {
+    /**
+     * Throws a {@link StartException} that names the failed components, but not their dependents.
+     */
+    public void throwIfAnyFailed() {
         List<String> failures = new ArrayList<>();
         visit(
                 (description, configuration) -> {
@@ -45,7 +49,12 @@ public final class Components {
                                         + reason(configuration.failure));
                     }
                 });
-        return failures;
+        List<String> causes =
+                failures.stream().filter(failure -> !failure.contains(DEPENDENCY_FAILED)).toList();
+        if (!failures.isEmpty()) {
+            throw new StartException(
+                    String.join(System.lineSeparator(), causes.isEmpty() ? failures : causes));
+        }
     }
 
     /** Components of the installation that wait for something, each with for what. */

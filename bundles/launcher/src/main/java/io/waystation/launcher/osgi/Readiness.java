@@ -77,10 +77,7 @@ public final class Readiness {
         long sayAtNs = System.nanoTime() + SAY_WHAT_IS_MISSING.toNanos();
         while (true) {
             Map<Role, String> endpoints = endpoints();
-            List<String> failures = components.failures();
-            if (!failures.isEmpty()) {
-                throw new StartException(String.join(System.lineSeparator(), failures));
-            }
+            components.throwIfAnyFailed();
             if (endpoints.keySet().containsAll(expected)) {
                 return endpoints;
             }

@@ -5,6 +5,7 @@ import io.waystation.launcher.home.StartException;
 
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkListener;
+import org.osgi.framework.ServiceException;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,7 +22,11 @@ final class StartErrors implements FrameworkListener {
 
     @Override
     public void frameworkEvent(FrameworkEvent event) {
-        if (!closed && event.getType() == FrameworkEvent.ERROR) {
+        // A missing service is only the consequence of a failure that Components reports.
+        boolean isConsequence =
+                event.getThrowable() instanceof ServiceException e
+                        && e.getType() == ServiceException.FACTORY_ERROR;
+        if (!closed && event.getType() == FrameworkEvent.ERROR && !isConsequence) {
             events.add(event);
         }
     }

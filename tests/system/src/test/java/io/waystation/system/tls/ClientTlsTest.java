@@ -176,6 +176,13 @@ class ClientTlsTest {
             assertContains(
                     "(tls.passwordFile): correct its first line",
                     assertThrows(IllegalStateException.class, refused::start).getMessage());
+            assertEquals(
+                    1,
+                    refused.logTail()
+                            .lines()
+                            .filter(line -> line.matches(".* (WARN|ERROR) .*"))
+                            .count(),
+                    refused::logTail);
             assertFalse(Files.exists(refused.folder().resolve("data/tls")));
         }
     }
