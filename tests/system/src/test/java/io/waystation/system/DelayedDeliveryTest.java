@@ -124,8 +124,12 @@ final class DelayedDeliveryTest extends ClientTest {
         assertDelivered(withBody(received, "past"), nowMs, answeredMs);
         Received later = withBody(received, "later");
         assertDelivered(later, nowMs + 2_345, Math.max(answeredMs, nowMs + 2_345));
-        Set<String> names = later.properties().keySet();
-        assertTrue(names.stream().noneMatch(name -> name.startsWith("TIMER_")), names::toString);
+        assertEquals(Long.toString(nowMs + 2_345), later.properties().get("TIMER_DELIVER_MS"));
+        assertEquals(
+                List.of("TIMER_DELIVER_MS"),
+                later.properties().keySet().stream()
+                        .filter(name -> name.startsWith("TIMER_"))
+                        .toList());
     }
 
     @EachClientWithTimers
