@@ -113,7 +113,7 @@ final class OffsetWriter {
         groups.addAll(open.groups());
         groups.removeIf(
                 group ->
-                        IntStream.range(0, readQueues)
+                        IntStream.range(0, TopicSettings.QUEUES_MAX)
                                 .noneMatch(id -> hasOffset(group, topic.queue(id))));
         for (String group : groups) {
             for (int id = topic.readQueues(); id < readQueues; id++) {

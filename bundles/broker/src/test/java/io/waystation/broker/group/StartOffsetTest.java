@@ -82,6 +82,16 @@ final class StartOffsetTest extends PopFixture {
         assertEquals(0, group.engine.view().offset("noted", queue() + 1));
     }
 
+    @Test
+    void anOffsetInARemovedQueueStillMarksAConsumerOfTheTopic() {
+        resize(4);
+        group.engine.updateOffsets(
+                "g", new long[] {queue() + 3}, new long[] {0}, group.completion(""));
+        resize(1);
+        resize(2);
+        assertEquals(0, group.engine.view().offset("g", queue() + 1));
+    }
+
     private void writeToOtherTopics() {
         group.executor.run();
         group.store.skip(4_200L << 20);
