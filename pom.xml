@@ -46,6 +46,7 @@
     <module>tests/system/rocketmq-4.9.8</module>
     <module>tests/system/rocketmq-5.5.0</module>
     <module>tests/system/rocketmq-proxy</module>
+    <module>tests/harness</module>
     <module>tests/system</module>
     <module>tests/interop</module>
     <module>tests/jms</module>

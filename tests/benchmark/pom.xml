@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
-      <artifactId>waystation-system-tests</artifactId>
+      <artifactId>waystation-test-harness</artifactId>
       <version>${project.version}</version>
     </dependency>
     <!-- In a folder of its own: it comes with another netty than RocketMQ's. -->

@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
-      <artifactId>waystation-system-tests</artifactId>
+      <artifactId>waystation-test-harness</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

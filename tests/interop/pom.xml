@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
-      <artifactId>waystation-system-tests</artifactId>
+      <artifactId>waystation-test-harness</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

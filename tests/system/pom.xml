@@ -18,23 +18,14 @@
     <!-- The server under test: waystation, or rocketmq to prove the tests on the original. -->
     <server>waystation</server>
     <seed/>
-    <awaitility.version>4.3.0</awaitility.version>
   </properties>
 
   <dependencies>
-    <!-- The installed tree that is tested. -->
     <dependency>
       <groupId>io.waystation</groupId>
-      <artifactId>waystation-installer</artifactId>
+      <artifactId>waystation-test-harness</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <scope>test</scope>
     </dependency>
     <!-- The plugin that is dropped into a node; a jar in its folder, not on our class path. -->
     <dependency>
@@ -44,113 +35,12 @@
       <type>pom</type>
       <scope>provided</scope>
     </dependency>
-    <!-- Free ports. -->
-    <dependency>
-      <groupId>io.waystation</groupId>
-      <artifactId>waystation-drill</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <!-- Our own client, tested like the others. -->
-    <dependency>
-      <groupId>io.waystation</groupId>
-      <artifactId>waystation-client</artifactId>
-      <version>${project.version}</version>
-    </dependency>
     <!-- Nodes' connections, through networks that fail. -->
     <dependency>
       <groupId>io.waystation</groupId>
       <artifactId>waystation-transport</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
-    </dependency>
-    <!-- The jars that the client loaders and the reference server run on; in a folder, not on our class path. -->
-    <dependency>
-      <groupId>io.waystation</groupId>
-      <artifactId>waystation-rocketmq-4.9.8</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.waystation</groupId>
-      <artifactId>waystation-rocketmq-5.5.0</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- The driver is compiled against one version and run with each. -->
-    <dependency>
-      <groupId>org.apache.rocketmq</groupId>
-      <artifactId>rocketmq-client</artifactId>
-      <version>${rocketmq.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.rocketmq</groupId>
-      <artifactId>rocketmq-common</artifactId>
-      <version>${rocketmq.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.rocketmq</groupId>
-      <artifactId>rocketmq-remoting</artifactId>
-      <version>${rocketmq.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.rocketmq</groupId>
-      <artifactId>rocketmq-tools</artifactId>
-      <version>${rocketmq.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <version>${awaitility.version}</version>
     </dependency>
     <dependency>
       <groupId>org.commonmark</groupId>
@@ -165,9 +55,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <classpathDependencyExcludes>
-            <classpathDependencyExclude>org.apache.rocketmq:*</classpathDependencyExclude>
-          </classpathDependencyExcludes>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <environmentVariables>
             <!-- Nodes live too briefly here to be worth the second compiler. -->

@@ -204,7 +204,7 @@ final class ClientComparison implements Callable<Integer> {
     private static String classPath(Kind kind) {
         Path root = Locations.root();
         String own = root.resolve("tests/benchmark/target/classes").toString();
-        String system = root.resolve("tests/system/target/classes").toString();
+        String harness = root.resolve("tests/harness/target/classes").toString();
         String libraries = root.resolve("tests/benchmark/target/lib/*").toString();
         String client =
                 switch (kind) {
@@ -212,7 +212,7 @@ final class ClientComparison implements Callable<Integer> {
                     case ROCKETMQ ->
                             root.resolve("tests/system/rocketmq-5.5.0/target/lib/*").toString();
                 };
-        return String.join(":", own, system, client, libraries);
+        return String.join(":", own, harness, client, libraries);
     }
 
     private void print() {
