@@ -12,10 +12,18 @@ import io.waystation.system.client.PushOptions;
 import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.Received;
 import io.waystation.system.client.RocketClient;
+import io.waystation.system.wire.RawConnection;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -126,6 +134,23 @@ final class PushClusteringTest extends ClientTest {
         await().ignoreExceptions().until(() -> sent.addAll(send(producer, "after")));
         awaitReceived(sent);
         awaitShared(producer.queues(topic), one, two);
+    }
+
+    /** After a graceful close, a 4.9 consumer would wait 30 s for its pending pulls. */
+    @Test
+    @SharesRestart
+    @DisabledIfSystemProperty(
+            named = "server",
+            matches = "rocketmq",
+            disabledReason = "it closes gracefully")
+    void aKilledBrokerResetsItsConnections() throws IOException {
+        try (RawConnection connection = RawConnection.open(server().brokerAddress())) {
+            assertEquals(
+                    ResponseCode.SUCCESS,
+                    connection.call(RequestCode.GET_BROKER_RUNTIME_INFO, Map.of(), "").code());
+            killServer();
+            assertTrue(connection.isResetByServer());
+        }
     }
 
     private PushOptions options() {

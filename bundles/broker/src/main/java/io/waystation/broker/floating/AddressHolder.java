@@ -9,8 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Acquires, renews and releases one group's floating address. Thread-safe; calls block. */
 final class AddressHolder {
@@ -21,6 +23,7 @@ final class AddressHolder {
 
     private final HostAddresses host;
     private final ReplicaAlarms alarms;
+    private final Consumer<InetAddress> resetConnections;
     private @Nullable FloatingAddress current;
     private boolean isAdded;
     private boolean isAnnounced;
@@ -28,7 +31,9 @@ final class AddressHolder {
     private long renewedNs;
     private volatile boolean hasFailed;
 
-    AddressHolder(HostAddresses host, ReplicaAlarms alarms) {
+    AddressHolder(
+            HostAddresses host, ReplicaAlarms alarms, Consumer<InetAddress> resetConnections) {
+        this.resetConnections = resetConnections;
         this.host = host;
         this.alarms = alarms;
     }
@@ -89,6 +94,8 @@ final class AddressHolder {
 
     private void release() {
         if (current != null && isAdded) {
+            // Without the address, nothing can be sent to the clients that are connected to it.
+            resetConnections.accept(InetAddress.ofLiteral(current.host()));
             try {
                 host.release(current);
                 LOG.info("Released the floating address {}", current.host());

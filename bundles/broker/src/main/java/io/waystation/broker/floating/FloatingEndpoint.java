@@ -8,9 +8,11 @@ import io.waystation.spi.route.FloatingAddress;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * The address that a master publishes: the group's floating address if it has one that works, and
@@ -32,15 +34,20 @@ public final class FloatingEndpoint implements AutoCloseable {
 
     /**
      * @param ownEndpoint the node's advertised {@code host:port}
+     * @param resetConnections resets the client connections to a local address; may block
      */
     public FloatingEndpoint(
-            GroupEngine engine, NodeClock clock, InetSocketAddress bind, String ownEndpoint) {
+            GroupEngine engine,
+            NodeClock clock,
+            InetSocketAddress bind,
+            String ownEndpoint,
+            Consumer<InetAddress> resetConnections) {
         this.engine = engine;
         this.clock = clock;
         this.ownEndpoint = ownEndpoint;
         this.endpoint = ownEndpoint;
         this.listensOnAllAddresses = bind.getAddress().isAnyLocalAddress();
-        this.holder = new AddressHolder(new LinuxAddresses(), engine.alarms());
+        this.holder = new AddressHolder(new LinuxAddresses(), engine.alarms(), resetConnections);
     }
 
     /** Follows the group's options and lease until the executor is closed. Thread-safe. */

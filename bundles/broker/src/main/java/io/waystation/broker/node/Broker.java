@@ -112,7 +112,7 @@ public final class Broker implements AutoCloseable {
 
             engine = new GroupEngine(setup(storeHost), store, environment, executor, new Events());
             engine.site().fence().configure(node.site().of(options.group()));
-            routes = new RoutePublisher(node.routes(), options, port.endpoint(), engine, clock);
+            routes = new RoutePublisher(node.routes(), options, port, engine, clock);
             services = new ClientServices(options, node, engine, storeHost, readers, timers);
             automaticTopics = new AutomaticTopics(services.context(), executor);
             jms =

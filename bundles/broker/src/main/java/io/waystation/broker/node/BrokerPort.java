@@ -81,6 +81,12 @@ record BrokerPort(
         }
     }
 
+    /** Resets the connections to a local address, on both ports. Blocks. */
+    void resetConnectionsTo(InetAddress local) {
+        server.resetConnectionsTo(local);
+        vip.server().ifPresent(second -> second.resetConnectionsTo(local));
+    }
+
     void stopAccepting() {
         vip.stopAccepting();
         server.stopAccepting();

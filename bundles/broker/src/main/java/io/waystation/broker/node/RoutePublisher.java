@@ -28,20 +28,19 @@ public final class RoutePublisher {
     private Term term = Term.NONE;
     private boolean isMaster;
 
-    /**
-     * @param address {@code host:port} that clients are given
-     */
     RoutePublisher(
             RouteRegistry registry,
             BrokerOptions options,
-            String address,
+            BrokerPort port,
             GroupEngine engine,
             NodeClock clock) {
         this.engine = engine;
         this.registry = registry;
         this.options = options;
-        this.address = address;
-        this.floating = new FloatingEndpoint(engine, clock, options.bind(), address);
+        this.address = port.endpoint();
+        this.floating =
+                new FloatingEndpoint(
+                        engine, clock, options.bind(), address, port::resetConnectionsTo);
     }
 
     /** Republishes the master whenever its floating address changes. Thread-safe. */

@@ -9,6 +9,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 
 /**
  * A group's second listener, two below its port, which RocketMQ's dashboard and clients up to 4.4
@@ -59,6 +60,10 @@ final class VipPort {
                     options.group(),
                     e.getMessage());
         }
+    }
+
+    synchronized Optional<RemotingServer> server() {
+        return Optional.ofNullable(server);
     }
 
     synchronized void stopAccepting() {

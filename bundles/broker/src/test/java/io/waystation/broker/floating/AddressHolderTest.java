@@ -20,7 +20,11 @@ class AddressHolderTest implements HostAddresses {
     private static final FloatingAddress SECOND = new FloatingAddress("192.0.2.2");
 
     private final List<String> calls = new ArrayList<>();
-    private final AddressHolder holder = new AddressHolder(this, ReplicaAlarms.NONE);
+    private final AddressHolder holder =
+            new AddressHolder(
+                    this,
+                    ReplicaAlarms.NONE,
+                    local -> calls.add("reset " + local.getHostAddress()));
     private boolean isPermitted = true;
 
     @Test
@@ -29,8 +33,10 @@ class AddressHolderTest implements HostAddresses {
         assertEquals("", update(FIRST, true, 900));
         assertEquals("hold 192.0.2.1", update(FIRST, false, 1000));
         assertEquals("hold 192.0.2.1, announce", update(FIRST, true, 1100));
-        assertEquals("release 192.0.2.1, hold 192.0.2.2, announce", update(SECOND, true, 1200));
-        assertEquals("release 192.0.2.2", update(null, false, 1300));
+        assertEquals(
+                "reset 192.0.2.1, release 192.0.2.1, hold 192.0.2.2, announce",
+                update(SECOND, true, 1200));
+        assertEquals("reset 192.0.2.2, release 192.0.2.2", update(null, false, 1300));
         holder.close();
         assertEquals("", update(FIRST, true, 5000));
     }

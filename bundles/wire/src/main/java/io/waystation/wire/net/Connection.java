@@ -20,6 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The end of a connection's pipeline: frames in, frames out. Everything without a comment runs on
@@ -472,11 +474,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
                 });
     }
 
-    /** Closes them all and waits for it, up to 3 s. */
-    static void closeAll(Collection<Connection> connections) {
-        for (Connection connection : connections) {
-            connection.close();
-        }
+    boolean isConnectedTo(InetAddress local) {
+        return channel.isActive() && localAddress().getAddress().equals(local);
+    }
+
+    /** Resets a connection that a server has accepted. */
+    void reset() {
+        onLoop(
+                () -> {
+                    flush();
+                    ResetOnCrash.reset(channel);
+                });
+    }
+
+    /** Closes or resets the connections, and waits up to 3 s until they have ended. */
+    static void endAll(Collection<Connection> connections, Consumer<Connection> ending) {
+        connections.forEach(ending);
         long deadlineNs = System.nanoTime() + CLOSE_NS;
         for (Connection connection : connections) {
             long leftNs = deadlineNs - System.nanoTime();

@@ -162,6 +162,6 @@ public final class RemotingClient implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        Connection.closeAll(connections);
+        Connection.endAll(connections, Connection::close);
     }
 }

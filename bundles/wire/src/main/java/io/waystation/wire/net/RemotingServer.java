@@ -14,9 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** A listening port whose connections' requests go to one handler. Methods: any thread. */
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -101,7 +103,8 @@ public final class RemotingServer implements AutoCloseable {
         Connection connection = new Connection(channel, handler, options, logLimiter, budget);
         connections.add(connection);
         channel.closeFuture().addListener(done -> connections.remove(connection));
-        channel.pipeline().addLast(new TlsDetector(connection, options)).addLast(connection);
+        channel.pipeline()
+                .addLast(new ResetOnCrash(), new TlsDetector(connection, options), connection);
     }
 
     /** Where this server listens, with the port that was chosen. */
@@ -121,6 +124,19 @@ public final class RemotingServer implements AutoCloseable {
         connections.forEach(Connection::close);
     }
 
+    /**
+     * Resets the connections to one local address, which is about to be removed from this machine.
+     * Responses that the kernel cannot send at once are lost. Waits up to 3 s; must not be called
+     * from an I/O thread.
+     */
+    public void resetConnectionsTo(InetAddress local) {
+        Connection.endAll(
+                connections.stream()
+                        .filter(each -> each.isConnectedTo(local))
+                        .collect(Collectors.toList()),
+                Connection::reset);
+    }
+
     /** Takes no more connections; those there are stay. */
     public void stopAccepting() {
         closed = true;
@@ -134,7 +150,7 @@ public final class RemotingServer implements AutoCloseable {
     @Override
     public void close() {
         stopAccepting();
-        Connection.closeAll(connections);
+        Connection.endAll(connections, Connection::close);
     }
 
     /** Refuses on the accepting thread, so that a burst cannot pile up open descriptors. */

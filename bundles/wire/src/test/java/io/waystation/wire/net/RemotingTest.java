@@ -21,10 +21,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,6 +68,27 @@ class RemotingTest {
             assertEquals("x", response.requiredText("a"));
             assertArrayEquals(BODY, response.bodyBytes());
             response.release();
+        }
+    }
+
+    @Test
+    void resetsOnlyTheConnectionsToOneAddressAndOtherwiseClosesGracefully() throws IOException {
+        try (Ends ends = ends(Ends::echo);
+                RawClient first = new RawClient(ends.server.address())) {
+            Ends.await("accepted", () -> ends.server.connectionCount() == 1);
+            ends.server.resetConnectionsTo(InetAddress.getByName("127.0.0.2"));
+            first.send(RawClient.frame(RemotingCommand.request(310, Serialization.JSON)));
+            first.receive().release();
+
+            ends.server.resetConnectionsTo(ends.server.address().getAddress());
+            assertThrows(SocketException.class, first::receive);
+
+            try (RawClient second = new RawClient(ends.server.address())) {
+                second.send(RawClient.frame(RemotingCommand.request(310, Serialization.JSON)));
+                second.receive().release();
+                ends.server.sendAway();
+                assertThrows(EOFException.class, second::receive);
+            }
         }
     }
 

@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -95,6 +97,16 @@ public final class RawConnection implements AutoCloseable {
         } catch (SocketTimeoutException open) {
             return false;
         } catch (IOException reset) {
+            return true;
+        }
+    }
+
+    /** Waits for the end of the connection, and returns whether it was reset instead of closed. */
+    public boolean isResetByServer() throws IOException {
+        try {
+            in.transferTo(OutputStream.nullOutputStream());
+            return false;
+        } catch (SocketException reset) {
             return true;
         }
     }
