@@ -121,7 +121,11 @@ public final class BrokerComponent {
                                 .toList();
         sites = context.registerService(SiteGroups.class, replicas, null);
         groups.onHealthChange(this::publishHealth);
-        backups = context.registerService(GroupBackups.class, new HostedBackups(groups), null);
+        backups =
+                context.registerService(
+                        GroupBackups.class,
+                        new HostedBackups(groups, protection.backup_dutyPercent()),
+                        null);
         quarantines =
                 context.registerService(
                         GroupQuarantines.class, new HostedQuarantines(groups), null);

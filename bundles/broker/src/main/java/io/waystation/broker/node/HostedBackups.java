@@ -8,6 +8,8 @@ import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.GroupBackups;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,8 +17,10 @@ import java.util.TreeMap;
 /** Backs up the groups of this node. */
 final class HostedBackups implements GroupBackups {
     private final NodeGroups groups;
+    private final int dutyPercent;
 
-    HostedBackups(NodeGroups groups) {
+    HostedBackups(NodeGroups groups, int dutyPercent) {
+        this.dutyPercent = dutyPercent;
         this.groups = groups;
     }
 
@@ -33,12 +37,18 @@ final class HostedBackups implements GroupBackups {
 
     @Override
     public BackupSummary backup(GroupName name, Path folder, BackupProgress progress) {
-        return replica(name).backup(folder, null, progress);
+        return write(name, folder, null, progress);
     }
 
     @Override
     public BackupSummary backup(GroupName name, Path folder, Path base, BackupProgress progress) {
-        return replica(name).backup(folder, base, progress);
+        return write(name, folder, base, progress);
+    }
+
+    private BackupSummary write(
+            GroupName name, Path directory, @Nullable Path base, BackupProgress progress) {
+        ReplicaMaintenance replica = replica(name);
+        return replica.backup(directory, base, replica.throttled(progress, dutyPercent));
     }
 
     private ReplicaMaintenance replica(GroupName name) {

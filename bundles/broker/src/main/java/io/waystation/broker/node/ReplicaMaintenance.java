@@ -14,6 +14,7 @@ import io.waystation.spi.store.GroupStore;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
 
 /** Backups and scrubbing of one open replica. Thread-safe. */
 public final class ReplicaMaintenance {
@@ -66,6 +67,16 @@ public final class ReplicaMaintenance {
         return base == null
                 ? store.backup(directory, origin, progress)
                 : store.backup(directory, base, origin, progress);
+    }
+
+    /** Wraps a backup's progress so that it works only this share of the time under writes. */
+    BackupProgress throttled(BackupProgress progress, int dutyPercent) {
+        return new BackupThrottle(
+                progress,
+                dutyPercent,
+                () -> engine.site().state().point().position(),
+                clock::monotonicNs,
+                LockSupport::parkNanos);
     }
 
     /** Returns this replica for the scrubber. */

@@ -118,11 +118,11 @@ final class DrBenchmark implements Callable<Integer> {
         try (Senders load =
                 new Senders(node.cluster().nameServers(), Integer.MAX_VALUE, BACKUP_IN_FLIGHT)) {
             sleep(warmUpSeconds / 4.0);
-            Cost before = measure(node, load, () -> sleep(seconds / 2.0));
+            Cost before = measure(node, load, () -> sleep(seconds));
             long startNs = System.nanoTime();
             Cost during = measure(node, load, () -> node.command("backup", "create", target));
             double length = (System.nanoTime() - startNs) / 1e9;
-            Cost after = measure(node, load, () -> sleep(seconds / 2.0));
+            Cost after = measure(node, load, () -> sleep(seconds));
             double usual = (before.perSecond + after.perSecond) / 2;
             System.out.printf(
                     "| Producers' throughput lost during a full backup of %.0f s | %.0f %% (%.0f"

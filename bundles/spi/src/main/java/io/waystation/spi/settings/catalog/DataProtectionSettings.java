@@ -32,6 +32,13 @@ final class DataProtectionSettings {
                             "Number of scheduled backups to keep. Older ones are deleted after a"
                                     + " new one has been verified."),
                     Setting.node(
+                            "backup.dutyPercent",
+                            new Whole(1, 100),
+                            10,
+                            "Share of the time during which a backup copies while its group is"
+                                + " written. A higher value shortens backups and slows producers;"
+                                + " 100 disables the throttle."),
+                    Setting.node(
                             "backup.passphraseFile",
                             new FilePath(),
                             "",

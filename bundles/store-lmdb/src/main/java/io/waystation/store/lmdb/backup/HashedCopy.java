@@ -17,6 +17,9 @@ import java.util.function.IntConsumer;
 final class HashedCopy {
     private static final int BUFFER_BYTES = 1 << 20;
 
+    /** One large fsync would delay the journal's fsyncs on the same disk. */
+    private static final int UNSYNCED_BYTES_MAX = 8 << 20;
+
     private HashedCopy() {}
 
     static String sha256(String text) {
@@ -50,12 +53,17 @@ final class HashedCopy {
                 FileChannel out =
                         FileChannel.open(
                                 to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            long synced = 0;
             byte[] buffer = new byte[BUFFER_BYTES];
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 digest.update(buffer, 0, count);
                 ByteBuffer bytes = ByteBuffer.wrap(buffer, 0, count);
                 while (bytes.hasRemaining()) {
                     out.write(bytes);
+                }
+                if (out.position() - synced >= UNSYNCED_BYTES_MAX) {
+                    out.force(false);
+                    synced = out.position();
                 }
                 progress.accept(count);
             }

@@ -1,0 +1,53 @@
+package io.waystation.broker.node;
+
+import io.waystation.spi.store.BackupProgress;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Pauses a backup between its steps while the group is written, so that it uses the disk for only a
+ * share of the time. An idle group is copied at full speed. Confined to the backup's thread.
+ */
+final class BackupThrottle implements BackupProgress {
+    /** Keeps the node's shutdown prompt. */
+    private static final long PAUSE_NS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    private final BackupProgress next;
+    private final int dutyPercent;
+    private final LongSupplier logPosition;
+    private final LongSupplier clockNs;
+    private final LongConsumer pauseNs;
+    private long stepPosition;
+    private long stepStartNs;
+
+    BackupThrottle(
+            BackupProgress next,
+            int dutyPercent,
+            LongSupplier logPosition,
+            LongSupplier clockNs,
+            LongConsumer pauseNs) {
+        this.next = next;
+        this.dutyPercent = dutyPercent;
+        this.logPosition = logPosition;
+        this.clockNs = clockNs;
+        this.pauseNs = pauseNs;
+        startStep();
+    }
+
+    @Override
+    public void copied(long bytes, long bytesTotal) {
+        next.copied(bytes, bytesTotal);
+        if (logPosition.getAsLong() != stepPosition) {
+            long workedNs = clockNs.getAsLong() - stepStartNs;
+            pauseNs.accept(Math.min(PAUSE_NS_MAX, workedNs * (100 - dutyPercent) / dutyPercent));
+        }
+        startStep();
+    }
+
+    private void startStep() {
+        stepPosition = logPosition.getAsLong();
+        stepStartNs = clockNs.getAsLong();
+    }
+}
