@@ -1,18 +1,21 @@
 package io.waystation.drlink.net;
 
-import java.io.BufferedOutputStream;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import net.jpountz.lz4.LZ4Compressor;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.lz4.LZ4SafeDecompressor;
+
+import org.slf4j.LoggerFactory;
+
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.util.zip.Deflater;
-import java.util.zip.InflaterInputStream;
 
-/** Writes and reads compressed frames. */
+/**
+ * Writes and reads frames: the content's length, then LZ4 blocks, each after its compressed length.
+ * With blocks, compression, transfer and decompression of one frame overlap.
+ */
 final class LinkFrames {
     static final int VERSION = 1;
     static final int SUCCESS = 0;
@@ -21,46 +24,88 @@ final class LinkFrames {
     static final int REQUEST_BYTES_MAX = 64 << 10;
 
     /** A full fetch plus one record of the maximum size. */
-    static final int RESPONSE_BYTES_MAX = 40 << 20;
+    static final int RESPONSE_BYTES_MAX = 44 << 20;
 
-    private static final int CHUNK_BYTES = 16 << 10;
+    private static final int BLOCK_BYTES = 256 << 10;
+
+    private static final LZ4Factory LZ4 = fastestCodec();
+    private static final LZ4Compressor COMPRESSOR = LZ4.fastCompressor();
+    private static final LZ4SafeDecompressor DECOMPRESSOR = LZ4.safeDecompressor();
 
     private LinkFrames() {}
 
-    static void write(Socket socket, PacketWriter packet) throws IOException {
-        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
-        try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
-            deflater.setInput(packet.content());
-            deflater.finish();
-            byte[] chunk = new byte[CHUNK_BYTES];
-            while (!deflater.finished()) {
-                compressed.write(chunk, 0, deflater.deflate(chunk));
-            }
+    private static LZ4Factory fastestCodec() {
+        try {
+            return LZ4Factory.nativeInstance();
+        } catch (AssertionError | LinkageError e) {
+            LoggerFactory.getLogger(LinkFrames.class)
+                    .warn(
+                            "Failed to load the native LZ4 library; the link uses more CPU: {}",
+                            e.toString());
+            return LZ4Factory.safeInstance();
         }
-        DataOutputStream out =
-                new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-        out.writeInt(compressed.size());
-        compressed.writeTo(out);
-        out.flush();
     }
 
-    /** Reads a frame that is at most {@code bytesMax} long, both before and after decompression. */
+    static void write(Socket socket, PacketWriter packet) throws IOException {
+        ByteBuffer content = packet.content();
+        int length = content.limit();
+        ByteBuffer out = ByteBuffer.allocate(2 * Integer.BYTES + blockBytesMax(length));
+        out.putInt(length);
+        int done = 0;
+        do {
+            int plain = Math.min(BLOCK_BYTES, length - done);
+            int start = out.position() + Integer.BYTES;
+            int compressed =
+                    COMPRESSOR.compress(
+                            content.array(),
+                            content.arrayOffset() + done,
+                            plain,
+                            out.array(),
+                            start);
+            socket.getOutputStream().write(out.putInt(compressed).array(), 0, start + compressed);
+            out.clear();
+            done += plain;
+        } while (done < length);
+    }
+
+    /** Reads a frame whose content is at most {@code bytesMax} long. */
     static PacketReader read(Socket socket, int bytesMax) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        int length = in.readInt();
-        checkLength(length, bytesMax);
-        byte[] compressed = new byte[length];
-        in.readFully(compressed);
-        try (InputStream inflated = new InflaterInputStream(new ByteArrayInputStream(compressed))) {
-            byte[] content = inflated.readNBytes(bytesMax + 1);
-            checkLength(content.length, bytesMax);
-            return new PacketReader(ByteBuffer.wrap(content), length);
+        byte[] content = new byte[readLength(in, bytesMax)];
+        byte[] block = new byte[blockBytesMax(content.length)];
+        int wireBytes = 0;
+        int done = 0;
+        do {
+            int compressed = readLength(in, block.length);
+            in.readFully(block, 0, compressed);
+            wireBytes += compressed;
+            done += decompress(block, compressed, content, done);
+        } while (done < content.length);
+        return new PacketReader(ByteBuffer.wrap(content), wireBytes);
+    }
+
+    private static int decompress(byte[] block, int compressed, byte[] content, int offset)
+            throws IOException {
+        int plain = Math.min(BLOCK_BYTES, content.length - offset);
+        try {
+            if (DECOMPRESSOR.decompress(block, 0, compressed, content, offset, plain) != plain) {
+                throw new IOException("A block of a frame is incomplete");
+            }
+            return plain;
+        } catch (LZ4Exception | IndexOutOfBoundsException e) {
+            throw new IOException("A block of a frame is corrupt", e);
         }
     }
 
-    private static void checkLength(int length, int bytesMax) throws IOException {
+    private static int blockBytesMax(int contentBytes) {
+        return COMPRESSOR.maxCompressedLength(Math.min(BLOCK_BYTES, contentBytes));
+    }
+
+    private static int readLength(DataInputStream in, int bytesMax) throws IOException {
+        int length = in.readInt();
         if (length < 0 || length > bytesMax) {
             throw new IOException("A frame exceeds the limit of " + bytesMax + " bytes");
         }
+        return length;
     }
 }

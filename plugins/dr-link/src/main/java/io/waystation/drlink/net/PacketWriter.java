@@ -39,6 +39,12 @@ public final class PacketWriter {
         return this;
     }
 
+    /** Makes room for this many more bytes, so that a large packet is not copied as it grows. */
+    public PacketWriter reserve(int bytes) {
+        room(bytes);
+        return this;
+    }
+
     ByteBuffer content() {
         return buffer.duplicate().flip();
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Bandwidth {
     /** The most uncompressed bytes that one request asks for. */
-    public static final int REQUEST_BYTES_MAX = 4 << 20;
+    public static final int REQUEST_BYTES_MAX = 8 << 20;
 
     private static final int REQUESTS_PER_SECOND = 4;
 

@@ -45,7 +45,12 @@ public final class LinkCodec {
     }
 
     public static void putRead(PacketWriter out, LogSource.Read read) {
+        int bytes =
+                read.records().stream()
+                        .mapToInt(record -> Long.BYTES + record.bytes().remaining())
+                        .sum();
         out.text(read.match().name())
+                .reserve(Long.BYTES + bytes)
                 .list(read.records(), (to, record) -> to.bytes(record.bytes()));
     }
 

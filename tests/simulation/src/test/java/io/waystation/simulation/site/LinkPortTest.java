@@ -9,6 +9,7 @@ import io.waystation.drill.cluster.SharedLinkKey;
 import io.waystation.drlink.net.LinkClient;
 import io.waystation.drlink.net.LinkKeys;
 import io.waystation.drlink.net.LinkServer;
+import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
 import io.waystation.spi.WaystationException;
 
@@ -19,9 +20,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
 
 class LinkPortTest {
@@ -48,6 +53,37 @@ class LinkPortTest {
         assertThrows(
                 WaystationException.class,
                 () -> LinkKeys.load(own.keyStore(), other.passwordFile()));
+    }
+
+    @Test
+    void carriesResponsesOfEverySizeAndCompressesThem(@TempDir Path directory) throws Exception {
+        LinkKeys keys = load(SharedLinkKey.create(directory));
+        InetSocketAddress address =
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.row(1));
+        // Incompressible, then zeros.
+        byte[] data = new byte[40 << 20];
+        new Random(1).nextBytes(data);
+        Arrays.fill(data, 1 << 20, data.length, (byte) 0);
+        int fillsOneBlock = (256 << 10) - 2 * Long.BYTES;
+        try (LinkServer server =
+                        new LinkServer(
+                                address,
+                                keys,
+                                (in, out) -> out.bytes(ByteBuffer.wrap(data, 0, in.integer())));
+                LinkClient client = new LinkClient(address, keys)) {
+            for (int length :
+                    List.of(
+                            0,
+                            1,
+                            fillsOneBlock - 1,
+                            fillsOneBlock,
+                            fillsOneBlock + 1,
+                            data.length)) {
+                PacketReader response = client.call(out -> out.number(length), TIMEOUT_MS);
+                assertEquals(ByteBuffer.wrap(data, 0, length), response.bytes());
+                assertTrue(response.wireBytes() < 2 << 20, "compressed to " + response.wireBytes());
+            }
+        }
     }
 
     private static void assertFails(
