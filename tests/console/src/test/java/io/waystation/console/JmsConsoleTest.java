@@ -128,6 +128,9 @@ final class JmsConsoleTest {
             })
     void managesAQueue() {
         send("a-source", "<b>hello</b>");
+        for (int i = 1; i <= 100; i++) {
+            send("a-source", "order-" + i);
+        }
         browser.go("/jms");
         browser.seeText("#jms-clients", "waystation-jms-javax-");
         assertEquals("PK", browser.download("#jms-clients a").substring(0, 2));
@@ -135,10 +138,17 @@ final class JmsConsoleTest {
         browser.clickCell("#destinations", "a-source");
         browser.click("#jms-browse");
         browser.seeText("#messages", "<b>hello</b>");
+        browser.type("#dialog-filter", "order-99");
+        browser.until("the filtered row", () -> browser.firstRow("#messages").contains("order-99"));
+        browser.picture("jms-browser");
+        browser.type("#dialog-filter", "order");
+        browser.click("#next-page");
+        browser.until("the second page", () -> browser.firstRow("#messages").contains("order-100"));
+        browser.see("#next-page[disabled]");
         browser.click("#submit");
         browser.seeGone("#messages");
         submit("#jms-move", "#target", "a-target");
-        awaitAttribute("a-target", "depth", 1);
+        awaitAttribute("a-target", "depth", 101);
         browser.clickCell("#destinations", "a-target");
         submit("#jms-edit", "#deliveriesMax", "7");
         awaitAttribute("a-target", "deliveriesMax", 7);

@@ -7,14 +7,10 @@ import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.confirmdialog.ConfirmDialog;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.H2;
-import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.notification.Notification;
 import com.vaadin.flow.component.orderedlayout.FlexComponent;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 import com.vaadin.flow.component.orderedlayout.VerticalLayout;
-import com.vaadin.flow.component.tabs.TabSheet;
-import com.vaadin.flow.component.textfield.TextField;
-import com.vaadin.flow.data.value.ValueChangeMode;
 import com.vaadin.flow.router.BeforeEnterEvent;
 import com.vaadin.flow.router.BeforeEnterObserver;
 import com.vaadin.flow.router.HasDynamicTitle;
@@ -25,8 +21,6 @@ import io.waystation.management.service.Operator;
 
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The base of all pages: a title, a bar of actions, a row filter and error reporting. */
 public abstract class ConsoleView extends VerticalLayout
@@ -42,7 +36,7 @@ public abstract class ConsoleView extends VerticalLayout
     private final String titleKey;
     private final HorizontalLayout bar = new HorizontalLayout();
     private final H2 title = new H2();
-    private final TextField filter = new TextField();
+    private final RowFilter filter = new RowFilter("filter", this);
 
     public ConsoleView(String titleKey) {
         this.titleKey = titleKey;
@@ -58,30 +52,9 @@ public abstract class ConsoleView extends VerticalLayout
     }
 
     private void addFilter() {
-        if (filter.getParent().isPresent() || grids(this).findAny().isEmpty()) {
-            return;
+        if (filter.getParent().isEmpty() && RowFilter.hasGrids(this)) {
+            bar.addComponentAtIndex(1, filter);
         }
-        filter.setId("filter");
-        filter.setPlaceholder(getTranslation("filter.rows"));
-        filter.setAriaLabel(getTranslation("filter.rows"));
-        filter.setPrefixComponent(VaadinIcon.SEARCH.create());
-        filter.setClearButtonVisible(true);
-        filter.setValueChangeMode(ValueChangeMode.LAZY);
-        filter.addValueChangeListener(
-                event -> grids(this).forEach(grid -> grid.filter(event.getValue())));
-        bar.addComponentAtIndex(1, filter);
-    }
-
-    private static Stream<DataGrid<?>> grids(Component parent) {
-        if (parent instanceof TabSheet tabs) {
-            // The content of a tab is not a child until the tab is shown.
-            return IntStream.range(0, tabs.getTabCount())
-                    .mapToObj(index -> tabs.getComponent(tabs.getTabAt(index)))
-                    .flatMap(ConsoleView::grids);
-        }
-        return parent instanceof DataGrid<?> grid
-                ? Stream.of(grid)
-                : parent.getChildren().flatMap(ConsoleView::grids);
     }
 
     /** Appends the name of the displayed object to the title. */

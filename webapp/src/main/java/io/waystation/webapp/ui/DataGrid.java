@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * An in-memory grid that sorts by its value columns and filters by their text. {@link ConsoleView}
- * adds one filter field for all such grids on a page. Headers are given as text keys.
+ * An in-memory grid that sorts by its value columns and filters by their text. Pages and forms add
+ * one {@link RowFilter} for all their grids. Headers are given as text keys.
  *
  * @param <T> the row type
  */

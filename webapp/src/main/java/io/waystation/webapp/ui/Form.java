@@ -80,9 +80,13 @@ public final class Form {
         Button submit = new Button(view.getTranslation(submitKey), event -> submit(work));
         submit.setId("submit");
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
-        // In a text area, Enter starts a new line.
-        if (fields.getChildren().noneMatch(TextArea.class::isInstance)) {
+        // Enter starts a new line in a text area, and must not confirm a preview from its filter.
+        if (fields.getChildren().noneMatch(TextArea.class::isInstance)
+                && !RowFilter.hasGrids(fields)) {
             submit.addClickShortcut(Key.ENTER).listenOn(dialog);
+        }
+        if (RowFilter.hasGrids(fields)) {
+            dialog.getHeader().add(new RowFilter("dialog-filter", fields));
         }
         Button cancel = new Button(view.getTranslation("button.cancel"), event -> dialog.close());
         dialog.getFooter().add(cancel, submit);

@@ -14,6 +14,7 @@ import io.waystation.management.quarantine.Republished.Count;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.RowFilter;
 
 import java.util.concurrent.Future;
 
@@ -47,6 +48,7 @@ final class RepublishDialog extends Dialog {
                 .setHeader(getTranslation("quarantine.result"));
         ConsoleView.widen(counts);
         add(new Paragraph(getTranslation("quarantine.republishHelp")), progress, counts);
+        getHeader().add(new RowFilter("dialog-filter", counts));
         setWidth("40rem");
         submit.setId("submit");
         submit.setText(getTranslation("button.republish"));

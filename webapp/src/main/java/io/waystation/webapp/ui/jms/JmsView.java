@@ -13,7 +13,6 @@ import com.vaadin.flow.router.Route;
 import io.waystation.management.jms.DestinationKind;
 import io.waystation.management.jms.JmsDestination;
 import io.waystation.management.jms.JmsManagement;
-import io.waystation.management.jms.JmsMessage;
 import io.waystation.management.jms.JmsSubscription;
 import io.waystation.management.jms.JmsTransaction;
 import io.waystation.management.messaging.Messages;
@@ -235,26 +234,7 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
     }
 
     private void browse(JmsDestination queue) {
-        Grid<JmsMessage> messages = new DataGrid<>();
-        messages.setId("messages");
-        column(messages, "id", each -> beginning(each.id()));
-        column(messages, "destination", JmsMessage::destination);
-        column(messages, "properties", each -> beginning(each.properties().toString()));
-        column(messages, "body", each -> beginning(each.preview()));
-        TextField selector = field("selector", "");
-        selector.setHelperText(getTranslation("jms.browseHelp"));
-        Runnable find =
-                () ->
-                        messages.setItems(
-                                operator()
-                                        .jms()
-                                        .browse(queue.name(), selector.getValue(), "")
-                                        .messages());
-        find.run();
-        new Form(this, queue.name())
-                .wide()
-                .with(selector, button("find", () -> attemptIn(selector, find)), messages)
-                .open("button.jms-close", () -> {});
+        new QueueBrowser(this, queue.name()).open();
     }
 
     private void purge(JmsDestination chosen) {

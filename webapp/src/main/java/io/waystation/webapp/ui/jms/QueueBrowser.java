@@ -1,0 +1,57 @@
+package io.waystation.webapp.ui.jms;
+
+import static io.waystation.webapp.ui.ConsoleView.beginning;
+
+import com.vaadin.flow.component.button.Button;
+import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
+import com.vaadin.flow.component.textfield.TextField;
+
+import io.waystation.management.jms.JmsMessage;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.Form;
+
+/** A dialog that pages through the messages of a JMS queue. Needs the session lock. */
+final class QueueBrowser {
+    private final ConsoleView view;
+    private final String queue;
+    private final DataGrid<JmsMessage> messages = new DataGrid<>();
+    private final TextField selector = new TextField();
+    private final Button nextPage;
+    private String appliedSelector = "";
+    private String cursor = "";
+
+    QueueBrowser(ConsoleView view, String queue) {
+        this.view = view;
+        this.queue = queue;
+        nextPage = view.button("next-page", () -> show(appliedSelector, cursor));
+        messages.setId("messages");
+        messages.text("jms.id", message -> beginning(message.id()));
+        messages.text("jms.destination", JmsMessage::destination);
+        messages.text("jms.properties", message -> beginning(message.properties().toString()));
+        messages.text("jms.body", message -> beginning(message.preview()));
+        selector.setId("selector");
+        selector.setLabel(view.getTranslation("jms.selector"));
+        selector.setHelperText(view.getTranslation("jms.browseHelp"));
+    }
+
+    void open() {
+        show("", "");
+        Button find =
+                view.button(
+                        "find",
+                        () -> view.attemptIn(selector, () -> show(selector.getValue(), "")));
+        new Form(view, queue)
+                .wide()
+                .with(selector, new HorizontalLayout(find, nextPage), messages)
+                .open("button.jms-close", () -> {});
+    }
+
+    private void show(String expression, String from) {
+        JmsMessage.Page page = view.operator().jms().browse(queue, expression, from);
+        messages.setItems(page.messages());
+        appliedSelector = expression;
+        cursor = page.next();
+        nextPage.setEnabled(!cursor.isEmpty());
+    }
+}
