@@ -3,6 +3,8 @@ package io.waystation.spi.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.FrameKind;
@@ -60,6 +62,24 @@ GjuXyi1yQheX7Oa0NfbnG4SI07TyEst/Tnfvjw8r/pHoiR//oLubt8ZhIhsdpaU7Sg==
             Files.write(file, Arrays.copyOf(whole, length));
             assertThrows(WaystationException.class, () -> BackupSettings.read(file, ""));
         }
+    }
+
+    @Test
+    void readsTheListOfRestoredGroups() throws IOException {
+        Path file =
+                Files.writeString(
+                        directory.resolve("restored-groups"), "g2 raft n1 n2\ng3 sync n3\n");
+        assertEquals(
+                List.of(
+                        new RestoredGroup(
+                                new GroupName("g2"),
+                                "raft",
+                                List.of(new NodeId("n1"), new NodeId("n2"))),
+                        new RestoredGroup(new GroupName("g3"), "sync", List.of(new NodeId("n3")))),
+                RestoredGroup.read(directory.resolve(RestoredGroup.PENDING)));
+
+        Files.writeString(file, "g2 raft\n");
+        assertThrows(IOException.class, () -> RestoredGroup.read(file));
     }
 
     @Test

@@ -8,7 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.waystation.broker.jms.session.TailMessages;
 import io.waystation.broker.jms.store.Table;
+import io.waystation.broker.replica.QuarantineFolder;
+import io.waystation.broker.replica.TailRecords;
+import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.MessageLog;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
@@ -18,8 +22,11 @@ import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.JmsProtocol;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The JMS messages of a quarantined tail. */
@@ -56,6 +63,31 @@ final class JmsRepublishTest {
             assertEquals(List.of("staged", "chunked"), bodies(0, start), "from record " + start);
         }
         assertEquals(List.of(), bodies(0, beforeCommit + 1));
+    }
+
+    /** Never rewrite the fixture; add one for a new format with {@code -Djms.quarantine=DIR}. */
+    @Test
+    void aStoredTailFindsTheBeginningOfItsSendsInItsContext(@TempDir Path temporary)
+            throws Exception {
+        int beforeCommit = commitStagedAndChunkedSends();
+        MessageLog log = node.store.log();
+        long commitIndex =
+                log.indexOf(List.copyOf(node.committed.records()).get(beforeCommit).position());
+        Path current = Path.of(System.getProperty("jms.quarantine", temporary.toString()));
+        new QuarantineFolder(current, Long.MAX_VALUE)
+                .keepWithContext(Term.of(1, 0, 0), log.behind(commitIndex - 1), log);
+
+        for (Path directory :
+                List.of(current, Path.of(getClass().getResource("quarantine-1").toURI()))) {
+            List<String> bodies = new ArrayList<>();
+            TailRecords.readJms(
+                    new QuarantineFolder(directory, 0).list().getFirst(),
+                    envelope ->
+                            bodies.add(
+                                    new String(
+                                            envelope.get(JmsField.BODY), StandardCharsets.UTF_8)));
+            assertEquals(List.of("staged", "chunked"), bodies, directory::toString);
+        }
     }
 
     @Test
