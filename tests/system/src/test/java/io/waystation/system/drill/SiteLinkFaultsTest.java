@@ -1,0 +1,195 @@
+package io.waystation.system.drill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.Waystation;
+import io.waystation.client.WaystationException;
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.SharedLinkKey;
+import io.waystation.drill.cluster.SiteLayout;
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.Locations;
+import io.waystation.system.server.ServerKind;
+
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The loss limit and a misconfigured mirror, on real nodes behind relays with 50 ms of delay. */
+@Tag("full")
+@DisabledIfSystemProperty(named = "server", matches = "rocketmq", disabledReason = "two sites")
+final class SiteLinkFaultsTest {
+    private static final String TOPIC = "orders";
+    private static final int LIMIT_MIB = 64;
+
+    private final Path directory = ServerKind.WAYSTATION.emptyFolder();
+    private LocalCluster cluster;
+
+    @AfterEach
+    void killNodes() {
+        cluster.killAll();
+        cluster.close();
+    }
+
+    @Test
+    void aPrimaryRefusesWritesAtTheLimitAndAllItLosesIsQuarantined() throws Exception {
+        Set<String> lost = sendBehindACutLink("refuse");
+        assertTrue(lost.size() > LIMIT_MIB / 2 && lost.size() <= LIMIT_MIB, lost::toString);
+
+        cluster.kill("a1");
+        cluster.sites().heal();
+        eventually().until(() -> cluster.sites().epochs("b"), List.of("b 2")::equals);
+        cluster.start(ThreeNodes.LIMIT);
+
+        cluster.sites()
+                .visitQuarantine(
+                        "a", (_, message) -> lost.remove(message.findPath("number").asText()));
+        assertEquals(Set.of(), lost);
+    }
+
+    @Test
+    void aMirrorBeyondTheLimitDoesNotTakeOver() throws Exception {
+        assertEquals(LIMIT_MIB + 1, sendBehindACutLink("alarm").size());
+
+        cluster.kill("a1");
+        cluster.sites().heal();
+        awaitDetail("b1", "further behind than dr.lag.bytesMax");
+        assertEquals(List.of("a 1"), cluster.sites().epochs("b"));
+
+        cluster.start(ThreeNodes.LIMIT);
+        awaitMirroring();
+        assertEquals(Map.of(), cluster.sites().quarantinedBytes("a"));
+    }
+
+    /** Sends one MiB at a time, until a send is refused or the limit is exceeded. */
+    private Set<String> sendBehindACutLink(String action) {
+        create(
+                Map.of(
+                        "dr.lag.action",
+                        action,
+                        "dr.lag.bytesMax",
+                        Integer.toString(LIMIT_MIB << 20)));
+        cluster.start(ThreeNodes.LIMIT);
+        Set<String> acknowledged = new TreeSet<>();
+        try (Waystation client = Waystation.connect(ClientOptions.of(cluster.nameServers()))) {
+            Producer producer = client.producer(ProducerOptions.group("P").timeoutMs(20_000));
+            producer.send(Message.of(TOPIC, "mirrored"));
+            awaitMirroring();
+            cluster.sites().cutLink();
+            while (acknowledged.size() <= LIMIT_MIB) {
+                String number = Integer.toString(acknowledged.size());
+                producer.send(Message.of(TOPIC, new byte[1 << 20]).withProperty("number", number));
+                acknowledged.add(number);
+            }
+        } catch (WaystationException refused) {
+            assertTrue(refused.getMessage().contains("dr.lag.bytesMax"), refused::toString);
+        }
+        return acknowledged;
+    }
+
+    @Test
+    void aWrongCertificateVersionOrClusterIsReportedAndDoesNotHarmThePrimary(@TempDir Path keys)
+            throws Exception {
+        create(Map.of());
+        Path settings = directory.resolve("b1/etc/waystation.properties");
+        String linked = Files.readString(settings);
+        SharedLinkKey wrong = SharedLinkKey.create(keys);
+        // The mirror begins as another cluster: an upgraded node at level 1, with data of its own.
+        Files.createDirectories(directory.resolve("b1/data/groups"));
+        Files.writeString(settings, linked.replaceAll("(?m)^dr\\..*$", ""));
+        cluster.start(List.of("a1", "b1", "w"), ThreeNodes.LIMIT);
+        succeed("b1", "send", "other", "unrelated");
+
+        String[] nameServers = cluster.nameServers().split(";", -1);
+        try (AcknowledgedMessages load = new AcknowledgedMessages(nameServers[0], TOPIC)) {
+            Files.writeString(
+                    settings,
+                    linked.replaceAll("(?m)^(dr.tls.keystore).*$", "$1=" + wrong.keyStore())
+                            .replaceAll(
+                                    "(?m)^(dr.tls.passwordFile).*$", "$1=" + wrong.passwordFile()));
+            cluster.restart("b1", ThreeNodes.LIMIT);
+            awaitDetail("a1", "check the certificates");
+            load.awaitMoreIn("g1");
+
+            Files.writeString(settings, linked);
+            cluster.restart("b1", ThreeNodes.LIMIT);
+            awaitDetail("a1", "Upgrade and finalize the mirror");
+            load.awaitMoreIn("g1");
+
+            succeed("b1", "cluster", "finalize-upgrade");
+            awaitDetail("a1", "unrelated logs");
+            load.awaitMoreIn("g1");
+
+            succeed("a1", "dr", "reseed", "--site=b", "--group=g1", "--yes");
+            succeed("a1", "dr", "switchover", "--to=b", "--yes");
+            load.awaitMoreIn("g1");
+            assertEquals(Set.of(), load.missing(nameServers[1]));
+        }
+    }
+
+    private void create(Map<String, String> settings) {
+        cluster =
+                LocalCluster.create(
+                        directory,
+                        new ClusterPlan(
+                                1, 1, ClusterPlan.SINGLE, settings, SiteLayout.TWO_AND_WITNESS),
+                        Locations.installation().resolve("bin/waystation"),
+                        System.out::println);
+        // Creates the relays, which must exist before the nodes start.
+        cluster.sites().heal();
+    }
+
+    private void awaitMirroring() {
+        eventually()
+                .until(
+                        () -> link("a1"),
+                        link ->
+                                link.path("state").asText().equals("mirroring")
+                                        && link.path("lagBytes").asLong() == 0);
+    }
+
+    private void awaitDetail(String node, String text) {
+        eventually()
+                .until(() -> link(node).path("detail").asText(), detail -> detail.contains(text));
+    }
+
+    private JsonNode link(String node) throws IOException {
+        return ThreeNodes.JSON.readTree(succeed(node, "dr", "status", "--json")).path(0);
+    }
+
+    private String succeed(String node, String... command) {
+        return eventually()
+                .until(
+                        () -> CommandLine.tell(directory.resolve(node), command),
+                        outcome -> outcome.code() == 0)
+                .out();
+    }
+
+    private static ConditionFactory eventually() {
+        return Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(500));
+    }
+}
