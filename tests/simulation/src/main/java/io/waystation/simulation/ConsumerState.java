@@ -91,8 +91,13 @@ final class ConsumerState {
                 asked.forEach(
                         (key, since) -> {
                             long seen = engine.view().offset(key.group(), key.queue());
-                            if (Objects.requireNonNull(offsets.get(key)).lastIndexOf(QUEUE_START)
-                                    < since) {
+                            boolean mayBeAtStart =
+                                    Objects.requireNonNull(offsets.get(key))
+                                                    .lastIndexOf(QUEUE_START)
+                                            >= since;
+                            // Retention may have moved the queue's start since.
+                            if (!mayBeAtStart
+                                    || seen > engine.view().queue(key.queue()).minOffset()) {
                                 checkAsked(offsets, key, since, seen);
                             }
                         });

@@ -130,7 +130,7 @@ class LayersTest {
                     .whereLayer(WEBAPP)
                     .mayOnlyAccessLayers(MANAGEMENT)
                     .whereLayer(DRILL)
-                    .mayOnlyAccessLayers(SPI, WIRE, CLIENT)
+                    .mayOnlyAccessLayers(WIRE, CLIENT)
                     .whereLayer(LAUNCHER)
                     .mayOnlyAccessLayers(SPI, WIRE, STORE, CLIENT, DRILL)
                     .ignoreDependency(
@@ -138,7 +138,14 @@ class LayersTest {
                             JavaClass.Predicates.resideInAnyPackage(
                                     "io.waystation.spi.file",
                                     "io.waystation.spi.tls",
-                                    "io.waystation.spi.transport"));
+                                    "io.waystation.spi.transport"))
+                    .ignoreDependency(
+                            JavaClass.Predicates.resideInAnyPackage("io.waystation.drill.."),
+                            JavaClass.Predicates.resideInAnyPackage(
+                                    "io.waystation.spi",
+                                    "io.waystation.spi.file",
+                                    "io.waystation.spi.status",
+                                    "io.waystation.spi.tls"));
 
     /**
      * The journal has its own file layer for power-cut tests; Java 8 clients cannot use the SPI.
