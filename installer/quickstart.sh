@@ -73,7 +73,7 @@ say "Waystation quick start"
 say "  1. builds the node with Maven $maven and $jdk"
 say "     (about a minute; longer the first time, because Maven downloads about 200 MB)"
 say "  2. starts it, 3. sends and receives messages, 4. shows how your own client connects"
-say "Everything it makes is below $root/installer/target; the node's data is in $home"
+say "All files are created below $root/installer/target; the node's data is in $home"
 say
 say "1. Building, without tests (log: $work/build.log)"
 began=$SECONDS
@@ -94,14 +94,14 @@ choose_port() {
     port=$((port + 1))
     [ "$port" -lt $(($2 + 100)) ] || fail "No free port from $2 to $port"
   done
-  [ "$port" = "$2" ] || say "   port $2 is taken: using $port"
+  [ "$port" = "$2" ] || say "   port $2 is in use: using $port"
   printf -v "$1" '%s' "$port"
 }
 
 stop_node() {
   if [ -n "$node" ] && kill -TERM "$node" 2> /dev/null; then
     say "Stopping the node"
-    wait "$node" || say "The node ended with exit code $?; see $home/log/waystation.log"
+    wait "$node" || say "The node exited with code $?; see $home/log/waystation.log"
   fi
   node=
 }
@@ -184,13 +184,13 @@ if [ "$leave" = yes ]; then
   code=0
   wait "$node" || code=$?
   node=
-  [ "$code" = 0 ] || fail "The node ended with exit code $code; see $home/log/waystation.log"
-  say "Stopped. To see it again: installer/quickstart.sh"
+  [ "$code" = 0 ] || fail "The node exited with code $code; see $home/log/waystation.log"
+  say "Stopped. To run it again: installer/quickstart.sh"
   exit 0
 fi
 say
-say "The node is running. Ctrl-C ends it."
+say "The node is running. Press Ctrl-C to stop it."
 code=0
 wait "$node" || code=$?
 node=
-fail "The node ended by itself with exit code $code; see $home/log/waystation.log"
+fail "The node exited unexpectedly with code $code; see $home/log/waystation.log"

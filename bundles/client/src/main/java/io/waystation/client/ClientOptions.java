@@ -142,7 +142,7 @@ public final class ClientOptions {
         return callTimeoutMs;
     }
 
-    /** How long to wait for what needs a route, a connection and an answer. */
+    /** Returns the timeout of a call that needs a route lookup, a connection and a response. */
     long awaitMs() {
         return connectTimeoutMs + 2L * callTimeoutMs;
     }
