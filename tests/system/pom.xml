@@ -18,6 +18,9 @@
     <!-- The server under test: waystation, or rocketmq to prove the tests on the original. -->
     <server>waystation</server>
     <seed/>
+    <!-- More than one test JVM needs Maven itself on JDK 25: Surefire then loads the test classes to distribute them. -->
+    <system.forks>1</system.forks>
+    <forkCount>${system.forks}</forkCount>
   </properties>
 
   <dependencies>
