@@ -7,6 +7,7 @@ import io.waystation.drlink.net.LinkServer;
 import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteGroup;
@@ -105,11 +106,21 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     @Override
     public DisasterRecovery.Transition switchover(GroupName group, String site) {
         return alreadyPrimary(master(group, site))
-                .orElseGet(
+                .orElseGet(() -> handingOver(group, site).remote().switchover(group));
+    }
+
+    private Sighting handingOver(GroupName group, String toSite) {
+        String from = options.otherThan(toSite);
+        return topology.master(from, group)
+                .orElseThrow(
                         () ->
-                                topology.requireMaster(options.otherThan(site), group)
-                                        .remote()
-                                        .switchover(group));
+                                new WaystationException(
+                                        WaystationException.Category.RETRY,
+                                        "%s. A switchover needs both sites; if %s is lost, use 'waystation dr failover --to %s'"
+                                                .formatted(
+                                                        topology.noMaster(from, group),
+                                                        from,
+                                                        toSite)));
     }
 
     @Override

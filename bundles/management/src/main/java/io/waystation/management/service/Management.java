@@ -396,9 +396,8 @@ public final class Management {
         if (needsSetUp()) {
             throw new ManagementException(
                     Reason.CONFLICT,
-                    "This node has no accounts yet: open its console in a browser and create the"
-                            + " first one, with the code that 'waystation setup-code' shows on the"
-                            + " node");
+                    "This node has no accounts yet. Create the first one with 'waystation setup',"
+                        + " or in the console with the code from 'waystation setup-code'");
         }
         try {
             Account account = accounts.signIn(name, password);

@@ -235,8 +235,9 @@ public final class Sites {
         if (reference == null || link == null) {
             throw new ManagementException(
                     ManagementException.Reason.NOT_FOUND,
-                    "No DR link runs on this node. It requires dr.nodes and the dr-link plugin; if"
-                            + " both are present, see the node's log");
+                    "No DR link runs on this node. After pairing, restart the node. The link"
+                        + " requires dr.nodes and the dr-link plugin; if both are present, see the"
+                        + " node's log");
         }
         try {
             return work.apply(link);

@@ -74,6 +74,10 @@ final class DisasterRecoveryTest {
             sites.await("b1", "a", "mirroring");
             assertTrue(sites.run("b1", "dr failover --to b --yes").err().contains("is running"));
             sites.cluster("kill a1");
+            assertTrue(
+                    sites.run("b1", "dr switchover --to b --yes")
+                            .err()
+                            .contains("dr failover --to b"));
             assertTrue(sites.run("b1", "dr failover --to b").err().contains("Add --yes"));
             assertEquals(2, sites.json("b1", "dr failover --to b --yes").at("/0/epoch").asInt());
             try (RocketClient client = ClientVersion.V5_5_0.connect(atB)) {

@@ -211,6 +211,7 @@ public final class DrCommand extends CommandGroup {
                                     witness));
             out().println(isJson() ? created.toString() : created.path("token").asText());
             out().flush();
+            err().println("Next, run 'waystation dr join' with this token at the mirror site.");
         }
     }
 
@@ -237,6 +238,7 @@ public final class DrCommand extends CommandGroup {
                                 Map.of("token", Files.readString(file), "asWitness", asWitness)),
                         "site",
                         "restart");
+                err().println("Next, restart these nodes, then the nodes of the primary site.");
             } catch (IOException e) {
                 throw new StartException("Cannot read the token: " + FileErrors.describe(e), e);
             }
