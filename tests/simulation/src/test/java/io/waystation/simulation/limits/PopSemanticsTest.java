@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.ByteBuffer;
@@ -169,7 +170,8 @@ final class PopSemanticsTest {
             sendUnwanted();
         }
         broker.ok(send("T", "wanted", property("k", 1)));
-        assertTimeout(
+        reportDuration(
+                "The filtered POP",
                 Duration.ofSeconds(20),
                 () -> assertEquals(List.of("wanted"), bodies(broker.ok(waiting(filtered())))));
     }
@@ -192,7 +194,8 @@ final class PopSemanticsTest {
         }
 
         expiries.stream().map(broker::start).toList().forEach(CompletableFuture::join);
-        assertTimeout(Duration.ofSeconds(60), () -> broker.message("%RETRY%g+T", 199));
+        reportDuration(
+                "The redelivery", Duration.ofSeconds(60), () -> broker.message("%RETRY%g+T", 199));
     }
 
     @Test
@@ -207,6 +210,13 @@ final class PopSemanticsTest {
         assertTrue(second.join().requiredBoolean("hasMsg"));
         assertEquals(List.of("a"), bodies(broker.ok(pop("g", "T", HOUR_MS))));
         assertFalse(broker.ok(notification()).requiredBoolean("hasMsg"));
+    }
+
+    /** Prints the figure for docs/benchmarks.md; the limit only catches gross regressions. */
+    private static void reportDuration(String subject, Duration limit, Executable work) {
+        long startNs = System.nanoTime();
+        assertTimeout(limit, work);
+        System.out.printf("%s took %d ms%n", subject, (System.nanoTime() - startNs) / 1_000_000);
     }
 
     private void restart(ClusterFeatures features) {
