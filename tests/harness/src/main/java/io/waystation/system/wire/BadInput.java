@@ -142,7 +142,8 @@ public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolea
     }
 
     private static byte[] unknownCode(RandomGenerator random) {
-        return frame(20_000 + random.nextInt(10_000), Map.of("a", "b"), new byte[10]);
+        // Above Waystation's own codes, and within the 16 bits of a binary header.
+        return frame(25_000 + random.nextInt(5_000), Map.of("a", "b"), new byte[10]);
     }
 
     private static BadInput missingField(RandomGenerator random, String topic) {
