@@ -63,6 +63,8 @@
     <!-- What every JVM of ours is started with: the installed jvm.options carry the same flags. -->
     <jvm.flags>--add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <test.jvm.flags/>
+    <!-- Test JVMs and their nodes end before the optimizing compiler (level 4) has repaid its CPU time. -->
+    <test.jitLevel>1</test.jitLevel>
     <argLine/>
     <!-- The short test tier; the profile "full" overrides both. -->
     <excludedGroups>full</excludedGroups>
@@ -301,7 +303,10 @@
           <version>3.5.4</version>
           <configuration>
             <!-- @{argLine} is the coverage agent's. -->
-            <argLine>@{argLine} ${jvm.flags} ${test.jvm.flags}</argLine>
+            <argLine>@{argLine} ${jvm.flags} -XX:TieredStopAtLevel=${test.jitLevel} ${test.jvm.flags}</argLine>
+            <environmentVariables>
+              <WAYSTATION_JVM_OPTIONS>-XX:TieredStopAtLevel=${test.jitLevel}</WAYSTATION_JVM_OPTIONS>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <waystation.full>${waystation.full}</waystation.full>

@@ -14,7 +14,6 @@
   <description>The console in a real browser against a real node; never shipped</description>
 
   <properties>
-    <test.jvm.flags>-XX:TieredStopAtLevel=1</test.jvm.flags>
     <selenium.version>4.52.0</selenium.version>
   </properties>
 
@@ -85,10 +84,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <environmentVariables>
-            <!-- Nodes live too briefly here to be worth the second compiler. -->
-            <WAYSTATION_JVM_OPTIONS>-XX:TieredStopAtLevel=1</WAYSTATION_JVM_OPTIONS>
-          </environmentVariables>
           <systemPropertyVariables>
             <user.home>${project.build.directory}/client-home</user.home>
             <pictures>${project.build.directory}/pictures</pictures>

@@ -13,10 +13,6 @@
   <name>Waystation interoperability tests</name>
   <description>Differential tests against Apache RocketMQ, and gRPC clients through its proxy; never shipped</description>
 
-  <properties>
-    <test.jvm.flags>-XX:TieredStopAtLevel=1</test.jvm.flags>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
@@ -58,9 +54,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <environmentVariables>
-            <WAYSTATION_JVM_OPTIONS>-XX:TieredStopAtLevel=1</WAYSTATION_JVM_OPTIONS>
-          </environmentVariables>
           <systemPropertyVariables>
             <!-- Where the clients write their logs. -->
             <user.home>${project.build.directory}/client-home</user.home>

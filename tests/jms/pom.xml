@@ -13,7 +13,6 @@
   <name>Waystation JMS tests</name>
   <description>The JMS specification, failover and the packaged jars, on real nodes; never shipped</description>
   <properties>
-    <test.jvm.flags>-XX:TieredStopAtLevel=1</test.jvm.flags>
     <reference.artemis.version>2.57.0</reference.artemis.version>
   </properties>
   <dependencies>
@@ -96,9 +95,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <environmentVariables>
-            <WAYSTATION_JVM_OPTIONS>-XX:TieredStopAtLevel=1</WAYSTATION_JVM_OPTIONS>
-          </environmentVariables>
           <systemPropertyVariables>
             <waystation.installation>${project.basedir}/../../installer/target/waystation</waystation.installation>
             <waystation.version>${project.version}</waystation.version>

@@ -130,4 +130,12 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <test.jitLevel>4</test.jitLevel>
+      </properties>
+    </profile>
+  </profiles>
 </project>

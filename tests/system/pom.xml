@@ -14,7 +14,6 @@
   <description>Real server processes, unmodified clients, kill -9; never shipped</description>
 
   <properties>
-    <test.jvm.flags>-XX:TieredStopAtLevel=1</test.jvm.flags>
     <!-- The server under test: waystation, or rocketmq to prove the tests on the original. -->
     <server>waystation</server>
     <seed/>
@@ -59,10 +58,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <environmentVariables>
-            <!-- Nodes live too briefly here to be worth the second compiler. -->
-            <WAYSTATION_JVM_OPTIONS>-XX:TieredStopAtLevel=1</WAYSTATION_JVM_OPTIONS>
-          </environmentVariables>
           <systemPropertyVariables>
             <server>${server}</server>
             <seed>${seed}</seed>

@@ -12,9 +12,6 @@
   <artifactId>waystation-jms-framework-tests</artifactId>
   <name>Waystation JMS framework tests</name>
   <description>Spring JMS, pooled-jms, Camel and Narayana on the packaged Jakarta jar; never shipped</description>
-  <properties>
-    <test.jvm.flags>-XX:TieredStopAtLevel=1</test.jvm.flags>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
@@ -88,9 +85,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <environmentVariables>
-            <WAYSTATION_JVM_OPTIONS>-XX:TieredStopAtLevel=1</WAYSTATION_JVM_OPTIONS>
-          </environmentVariables>
           <systemPropertyVariables>
             <waystation.installation>${project.basedir}/../../../installer/target/waystation</waystation.installation>
             <waystation.version>${project.version}</waystation.version>
