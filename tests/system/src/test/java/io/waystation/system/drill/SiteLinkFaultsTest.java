@@ -115,10 +115,13 @@ final class SiteLinkFaultsTest {
         Path settings = directory.resolve("b1/etc/waystation.properties");
         String linked = Files.readString(settings);
         SharedLinkKey wrong = SharedLinkKey.create(keys);
-        // The mirror begins as another cluster: an upgraded node at level 1, with data of its own.
+        cluster.start(ThreeNodes.LIMIT);
+        // The mirror becomes another cluster: an upgraded node at level 1, with data of its own.
+        cluster.kill("b1");
+        Files.move(directory.resolve("b1/data"), directory.resolve("former-mirror"));
         Files.createDirectories(directory.resolve("b1/data/groups"));
         Files.writeString(settings, linked.replaceAll("(?m)^dr\\..*$", ""));
-        cluster.start(List.of("a1", "b1", "w"), ThreeNodes.LIMIT);
+        cluster.start(List.of("b1"), ThreeNodes.LIMIT);
         succeed("b1", "send", "other", "unrelated");
 
         String[] nameServers = cluster.nameServers().split(";", -1);
