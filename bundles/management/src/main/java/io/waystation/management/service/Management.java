@@ -397,7 +397,7 @@ public final class Management {
             throw new ManagementException(
                     Reason.CONFLICT,
                     "This node has no accounts yet. Create the first one with 'waystation setup',"
-                        + " or in the console with the code from 'waystation setup-code'");
+                            + " or in the console with the code from 'waystation setup-code'");
         }
         try {
             Account account = accounts.signIn(name, password);
