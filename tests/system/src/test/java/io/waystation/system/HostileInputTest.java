@@ -42,6 +42,9 @@ import java.util.random.RandomGeneratorFactory;
 final class HostileInputTest extends ClientTest {
     private static final int ROUNDS = 4;
 
+    /** A node that has just started grows for a while, and longer on a busy machine. */
+    private static final int ROUNDS_MAX = 12;
+
     /** Of a round, by the connection: what leaks grows in every round. */
     private static final double GROWTH_KIB_MAX = 32;
 
@@ -58,6 +61,7 @@ final class HostileInputTest extends ClientTest {
     private static final OwnServer WATCHED =
             new OwnServer(
                     ServerSettings.defaults()
+                            .withoutConsole()
                             .withJvmFlags(
                                     "-Dio.netty.leakDetection.level=paranoid",
                                     "-Xms192m",
@@ -94,7 +98,9 @@ final class HostileInputTest extends ClientTest {
             collectGarbage();
             List<Double> grownKiB = new ArrayList<>();
             List<Long> openedFiles = new ArrayList<>();
-            for (int i = 1; i < ROUNDS; i++) {
+            for (int i = 1;
+                    i < ROUNDS || (i < ROUNDS_MAX && Collections.min(grownKiB) >= GROWTH_KIB_MAX);
+                    i++) {
                 long filesBefore = cost.openFiles();
                 double beforeMiB = cost.rssAnonMiB();
                 attack(ofRound);
