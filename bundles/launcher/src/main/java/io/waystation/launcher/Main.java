@@ -4,7 +4,6 @@ import io.waystation.client.WaystationException;
 import io.waystation.drill.api.ApiException;
 import io.waystation.drill.cluster.ClusterException;
 import io.waystation.launcher.cli.CompletionCommand;
-import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.cli.HelpCommand;
 import io.waystation.launcher.cli.admin.BackupCommand;
 import io.waystation.launcher.cli.admin.BrokerGroupCommand;
@@ -38,35 +37,22 @@ import io.waystation.launcher.cli.setup.SetupCommand;
 import io.waystation.launcher.home.AlreadyRunningException;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.ExitCode;
-import io.waystation.launcher.home.Home;
-import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.launcher.migration.ImportCommand;
 import io.waystation.launcher.text.ControlCharacters;
-import io.waystation.launcher.text.Terminal;
-
-import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
-import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 
-/** The {@code waystation} command. */
+/** The {@code waystation} command with all its subcommands. */
 @Command(
-        name = "waystation",
-        description =
-                "Runs and administers Waystation, a message-queue appliance for RocketMQ and JMS"
-                        + " clients.",
         subcommands = {
             RunCommand.class,
             StartCommand.class,
@@ -100,78 +86,46 @@ import java.util.Objects;
             VersionCommand.class,
             CompletionCommand.class,
             HelpCommand.class
-        },
-        versionProvider = VersionCommand.class,
-        synopsisSubcommandLabel = "COMMAND",
-        footer = {
-            "",
-            "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration, 3 already"
-                    + " running.",
-            "Settings are described in <home>/etc/waystation.properties."
         })
-public final class Main implements Runnable, GlobalOptions {
-
-    static final String HOME_VARIABLE = "WAYSTATION_HOME";
-
-    @Option(
-            names = "--home",
-            paramLabel = "DIR",
-            scope = ScopeType.INHERIT,
-            description =
-                    "Home directory of the node, with etc, data and log; created if it is missing."
-                            + " Default: $WAYSTATION_HOME, or the installation directory.")
-    private @Nullable Path home;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            scope = ScopeType.INHERIT,
-            description = "Shows the help for this command.")
-    @SuppressWarnings("UnusedVariable") // read by the command line
-    private boolean help;
-
-    @Option(
-            names = {"-V", "--version"},
-            versionHelp = true,
-            description = "Prints the version.")
-    @SuppressWarnings("UnusedVariable") // read by the command line
-    private boolean version;
-
-    /** False when {@link #execute(PrintWriter, PrintWriter, String...)} redirects the output. */
-    private boolean usesStandardOutput;
-
-    @Spec private @Nullable CommandSpec spec;
+public final class Main extends RootCommand {
 
     public static void main(String[] args) {
-        System.exit(execute(args));
-    }
-
-    private static int execute(String... args) {
-        Main main = new Main();
-        main.usesStandardOutput = true;
-        return line(main).execute(args);
+        System.exit(line(true, args).execute(args));
     }
 
     /**
-     * Runs a command in a JVM that is there already, and returns its exit code. The JVM needs the
-     * system property {@code waystation.install}: the installed tree.
+     * Runs a command in the current JVM, and returns its exit code. The system property {@code
+     * waystation.install} must name the installation directory.
      */
     public static int execute(PrintWriter out, PrintWriter err, String... args) {
-        return line(new Main()).setOut(out).setErr(err).execute(args);
+        return line(false, args).setOut(out).setErr(err).execute(args);
     }
 
-    private static CommandLine line(Main main) {
-        CommandLine line = new CommandLine(main);
+    private static CommandLine line(boolean usesStandardOutput, String... args) {
+        // Building the model of all commands would delay every command and every start of a node.
+        CommandLine line =
+                selfContainedCommand(args)
+                        .map(command -> new CommandLine(new RootCommand()).addSubcommand(command))
+                        .orElseGet(() -> new CommandLine(new Main()));
+        line.<RootCommand>getCommand().setUsesStandardOutput(usesStandardOutput);
         HelpCommand.joinSentences(line);
         return line.setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler(Main::explain)
                 .setUsageHelpWidth(100);
     }
 
-    /**
-     * What people can do something about is a sentence; anything else is a fault of ours, with its
-     * trace.
-     */
+    /** Returns the command that the first argument names, unless it lists the other commands. */
+    private static Optional<Class<?>> selfContainedCommand(String... args) {
+        if (args.length == 0) {
+            return Optional.empty();
+        }
+        return Arrays.stream(Main.class.getAnnotation(Command.class).subcommands())
+                .filter(type -> type != HelpCommand.class && type != CompletionCommand.class)
+                .filter(type -> type.getAnnotation(Command.class).name().equals(args[0]))
+                .findFirst();
+    }
+
+    /** Prints an expected failure as a message, and an internal error with its stack trace. */
     private static int explain(
             Exception exception, CommandLine line, CommandLine.ParseResult parsed) {
         PrintWriter err = line.getErr();
@@ -197,31 +151,5 @@ public final class Main implements Runnable, GlobalOptions {
                 .lines()
                 .forEach(text -> err.println("waystation: " + ControlCharacters.escape(text)));
         return exitCode;
-    }
-
-    @Override
-    public void run() {
-        if (spec != null) {
-            throw new ParameterException(
-                    spec.commandLine(), "Missing command; see 'waystation help'");
-        }
-    }
-
-    @Override
-    public Home home() {
-        Path chosen = home;
-        if (chosen == null) {
-            String variable = System.getenv(HOME_VARIABLE);
-            chosen =
-                    variable == null || variable.isEmpty()
-                            ? Installation.find().root()
-                            : Path.of(variable);
-        }
-        return new Home(chosen.toAbsolutePath().normalize());
-    }
-
-    @Override
-    public boolean isPiped() {
-        return usesStandardOutput && !Terminal.isAttached();
     }
 }

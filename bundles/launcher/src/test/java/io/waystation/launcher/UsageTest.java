@@ -30,6 +30,19 @@ class UsageTest {
     }
 
     @Test
+    void aCommandLoadedAloneHasTheSameHelpAsInTheFullModel() {
+        for (String command : new CommandLine(new Main()).getSubcommands().keySet()) {
+            // An option before the command selects the full model.
+            assertEquals(run(0, "--home", "unused", command, "--help"), run(0, command, "--help"));
+        }
+    }
+
+    @Test
+    void completionCoversTheOtherCommands() {
+        assertTrue(run(0, "completion").contains("local-cluster"));
+    }
+
+    @Test
     void printsTheVersion() {
         assertTrue(run(0, "--version").startsWith("waystation " + Build.read().version()));
     }
