@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -72,13 +74,19 @@ public final class LinkClient implements AutoCloseable {
             for (Pooled other = idle.pollFirst(); other != null; other = idle.pollFirst()) {
                 sockets.discard(other.plain);
             }
-            String hint =
-                    e instanceof SSLHandshakeException
-                            ? "; check the certificates in dr.tls.keystore on both nodes"
-                            : "";
             throw new WaystationException(
-                    Category.RETRY, "No response from " + this + ": " + e + hint, e);
+                    Category.RETRY, "No response from " + this + ": " + describe(e), e);
         }
+    }
+
+    private static String describe(IOException failure) {
+        String message = Objects.requireNonNullElse(failure.getMessage(), "connection closed");
+        return switch (failure) {
+            case UnknownHostException _ -> "unknown host";
+            case SSLHandshakeException _ ->
+                    message + "; check the certificates in dr.tls.keystore on both nodes";
+            default -> message;
+        };
     }
 
     private @Nullable Pooled takeIdle() {
