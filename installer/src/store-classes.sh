@@ -1,6 +1,6 @@
 #!/bin/sh
-# Has a node start, lead a Raft group and take a message, and keeps its classes as its JVM has them in memory: in
-# lib/classes.jsa of the tree $1, with the folder $2 to work in. A start then takes a fifth less of the processor.
+# Creates the class data archive lib/classes.jsa of the installation $1, from a node that leads a Raft group and stores
+# a message. $2 is a working directory. The archive saves about a fifth of the CPU time of a start.
 set -eu
 tree=$1
 work=$2
@@ -11,7 +11,7 @@ log=$work/log
 
 tell() {
   "$tree/bin/waystation" "$@" >> "$log" 2>&1 || {
-    echo "The node's classes cannot be stored, for 'waystation $*' has failed:"
+    echo "Failed to create the class data archive, because 'waystation $*' failed:"
     cat "$log"
     "$tree/bin/waystation" local-cluster stop --dir "$work/cluster" > /dev/null 2>&1 || true
     exit 1
