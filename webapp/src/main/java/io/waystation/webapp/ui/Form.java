@@ -77,6 +77,17 @@ public final class Form {
 
     /** Opens the dialog; {@code work} runs when it is submitted with valid input. */
     public void open(String submitKey, Runnable work) {
+        Button cancel = new Button(view.getTranslation("button.cancel"), event -> dialog.close());
+        dialog.getFooter().add(cancel);
+        openWithButton(submitKey, work);
+    }
+
+    /** Opens a dialog that only displays information, and therefore has nothing to cancel. */
+    public void show(String closeKey) {
+        openWithButton(closeKey, () -> {});
+    }
+
+    private void openWithButton(String submitKey, Runnable work) {
         Button submit = new Button(view.getTranslation(submitKey), event -> submit(work));
         submit.setId("submit");
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
@@ -88,8 +99,7 @@ public final class Form {
         if (RowFilter.hasGrids(fields)) {
             dialog.getHeader().add(new RowFilter("dialog-filter", fields));
         }
-        Button cancel = new Button(view.getTranslation("button.cancel"), event -> dialog.close());
-        dialog.getFooter().add(cancel, submit);
+        dialog.getFooter().add(submit);
         dialog.open();
     }
 

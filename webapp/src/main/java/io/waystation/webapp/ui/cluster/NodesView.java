@@ -180,7 +180,7 @@ public final class NodesView extends LiveView<List<Node>> {
         text.setReadOnly(true);
         new Form(this, getTranslation("button.invite"))
                 .with(new Paragraph(getTranslation("nodes.inviteHelp")), text)
-                .open("button.close", () -> {});
+                .show("button.close");
     }
 
     private void undrain(Node node) {

@@ -44,7 +44,7 @@ final class QueueBrowser {
         new Form(view, queue)
                 .wide()
                 .with(selector, new HorizontalLayout(find, nextPage), messages)
-                .open("button.jms-close", () -> {});
+                .show("button.close");
     }
 
     private void show(String expression, String from) {

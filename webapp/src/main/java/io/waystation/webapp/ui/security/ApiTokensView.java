@@ -67,7 +67,7 @@ public final class ApiTokensView extends ConsoleView {
         field.setReadOnly(true);
         new Form(this, getTranslation("tokens.title"))
                 .with(field, new Paragraph(getTranslation("tokens.secretHelp")))
-                .open("button.close", () -> {});
+                .show("button.close");
     }
 
     private void revoke(ApiToken token) {

@@ -150,7 +150,7 @@ public final class ClientUsersView extends ConsoleView {
         keys.setReadOnly(true);
         new Form(this, getTranslation("clientUsers.keys", accessKey))
                 .with(keys, new Paragraph(getTranslation("clientUsers.keysHelp")))
-                .open("button.close", () -> {});
+                .show("button.close");
     }
 
     private void changeUser(ClientUser user) {

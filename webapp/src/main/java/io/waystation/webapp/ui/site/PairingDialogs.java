@@ -69,7 +69,7 @@ record PairingDialogs(ConsoleView view) {
         new Form(view, text("token"))
                 .wide()
                 .with(new Paragraph(text("tokenHelp")), token)
-                .open("pairing.done", () -> {});
+                .show("pairing.done");
     }
 
     private TextArea tokenArea() {
