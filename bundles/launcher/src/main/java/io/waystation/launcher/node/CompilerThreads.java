@@ -14,9 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Lets the JVM's compilers yield to the threads that serve (their nice value, Linux). They work for
- * twenty seconds after each start; on a small machine votes and answers would wait for them, here
- * and in other nodes on it: see docs/benchmarks.md.
+ * Lowers the priority (nice value) of the JIT compiler threads on Linux. They are busy for about 20
+ * seconds after a start, and on a small machine would delay votes and responses of all its nodes.
  */
 final class CompilerThreads {
     private static final Logger LOG = LoggerFactory.getLogger(CompilerThreads.class);
