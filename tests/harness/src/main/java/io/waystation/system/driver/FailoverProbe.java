@@ -44,7 +44,11 @@ public final class FailoverProbe {
             try {
                 producer.send(new Message(topic, "", number, new byte[100]));
                 print("sent", number);
-            } catch (MQClientException | MQBrokerException | RemotingException e) {
+            } catch (MQClientException
+                    | MQBrokerException
+                    | RemotingException
+                    | IllegalStateException e) {
+                // The client reports a name-server timeout as an IllegalStateException.
                 print("failed", number);
             }
             LockSupport.parkNanos(PAUSE_NS);
