@@ -12,7 +12,6 @@ import io.waystation.management.Role;
 import io.waystation.management.cluster.HandOver;
 import io.waystation.management.cluster.MasterBalance;
 import io.waystation.management.cluster.Nodes;
-import io.waystation.management.cluster.Polling;
 import io.waystation.management.config.ClusterConfiguration;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
@@ -96,7 +95,8 @@ public final class Resilience {
      * Applies the plan for about 20 seconds at most. Idempotent.
      *
      * @return the remaining steps; repeat the call while there are any
-     * @throws ManagementException CONFLICT with the plan's obstacle
+     * @throws ManagementException CONFLICT with the plan's obstacle; for an unreachable node only
+     *     after waiting for it
      */
     @Endpoint(
             route = "POST /cluster/repair",
@@ -107,18 +107,20 @@ public final class Resilience {
         return context.apply(
                 REPAIR_CLUSTER,
                 new Change("cluster", "", belowMinZones),
-                () ->
-                        Polling.until(
-                                () -> advance(belowMinZones),
-                                plan -> plan.steps().isEmpty(),
-                                REQUEST_NS_MAX));
+                () -> RepairLoop.run(() -> advance(belowMinZones), REQUEST_NS_MAX));
     }
 
-    /** Starts the steps that are due, and returns the plan as it was before them. */
+    /**
+     * Starts the steps that are due, unless a node is unreachable, and returns the plan as it was
+     * before them.
+     */
     private RepairPlan advance(String belowMinZones) {
         GroupReader.Reading reading = reader.readGroups();
         Repair repair = compute(reading, belowMinZones);
         RepairPlan plan = plan(repair, belowMinZones);
+        if (!repair.current().nodes().stream().allMatch(ClusterLayout.Member::isReachable)) {
+            return plan;
+        }
         if (!plan.obstacle().isEmpty()) {
             throw new ManagementException(Reason.CONFLICT, plan.obstacle());
         }

@@ -1,0 +1,62 @@
+package io.waystation.management.resilience;
+
+import io.waystation.client.WaystationException;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.cluster.Polling;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Supplier;
+
+/**
+ * Advances a repair for the duration of one request. New replicas and voters load the nodes, so
+ * short outages are likely then; giving up would leave {@code minInSync} at its old value. An
+ * outage therefore fails a request only if it lasts for all of it. Not thread-safe.
+ */
+final class RepairLoop {
+    private final Supplier<RepairPlan> advance;
+    private @Nullable RepairPlan lastApplied;
+
+    private RepairLoop(Supplier<RepairPlan> advance) {
+        this.advance = advance;
+    }
+
+    /**
+     * Returns the remaining steps when there are none, or after the timeout.
+     *
+     * @param advance starts the steps that are due and returns their plan; during an outage it
+     *     returns a plan with an obstacle, or throws FAILED or a {@link WaystationException}
+     * @throws ManagementException CONFLICT with an obstacle that lasted until the timeout
+     */
+    static RepairPlan run(Supplier<RepairPlan> advance, long timeoutNs) {
+        RepairLoop loop = new RepairLoop(advance);
+        RepairPlan plan =
+                Polling.until(
+                        loop::step,
+                        each -> each.obstacle().isEmpty() && each.steps().isEmpty(),
+                        timeoutNs);
+        if (!plan.obstacle().isEmpty()) {
+            throw new ManagementException(Reason.CONFLICT, plan.obstacle());
+        }
+        return plan;
+    }
+
+    private RepairPlan step() {
+        try {
+            RepairPlan plan = advance.get();
+            if (plan.obstacle().isEmpty()) {
+                lastApplied = plan;
+            }
+            return lastApplied == null ? plan : lastApplied;
+        } catch (ManagementException | WaystationException e) {
+            boolean isOutage =
+                    !(e instanceof ManagementException failure)
+                            || failure.reason() == Reason.FAILED;
+            if (!isOutage || lastApplied == null) {
+                throw e;
+            }
+            return lastApplied;
+        }
+    }
+}
