@@ -18,22 +18,14 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class FailoverProbe {
     private static final int SENDS = 20_000;
+    private static final int START_ATTEMPTS_MAX = 20;
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private FailoverProbe() {}
 
     public static void main(String[] arguments) throws Exception {
         String topic = arguments[1];
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(topic + "-consumers");
-        consumer.setNamesrvAddr(arguments[0]);
-        consumer.subscribe(topic, "*");
-        MessageListenerConcurrently listener =
-                (messages, context) -> {
-                    messages.forEach(message -> print("received", message.getKeys()));
-                    return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
-                };
-        consumer.registerMessageListener(listener);
-        consumer.start();
+        DefaultMQPushConsumer consumer = startConsumer(arguments[0], topic);
         DefaultMQProducer producer = new DefaultMQProducer(topic + "-producers");
         producer.setNamesrvAddr(arguments[0]);
         // Otherwise the producer's traffic would reveal a dead connection to the consumer.
@@ -55,6 +47,31 @@ public final class FailoverProbe {
         }
         producer.shutdown();
         consumer.shutdown();
+    }
+
+    private static DefaultMQPushConsumer startConsumer(String nameServers, String topic)
+            throws MQClientException {
+        MessageListenerConcurrently listener =
+                (messages, context) -> {
+                    messages.forEach(message -> print("received", message.getKeys()));
+                    return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+                };
+        for (int attempt = 1; ; attempt++) {
+            DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(topic + "-consumers");
+            consumer.setNamesrvAddr(nameServers);
+            consumer.subscribe(topic, "*");
+            consumer.registerMessageListener(listener);
+            try {
+                consumer.start();
+                return consumer;
+            } catch (IllegalStateException nameServerTimeout) {
+                // A consumer cannot be started twice.
+                consumer.shutdown();
+                if (attempt == START_ATTEMPTS_MAX) {
+                    throw nameServerTimeout;
+                }
+            }
+        }
     }
 
     private static void print(String event, String number) {
