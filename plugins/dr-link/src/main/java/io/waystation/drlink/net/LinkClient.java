@@ -79,7 +79,8 @@ public final class LinkClient implements AutoCloseable {
         }
     }
 
-    private static String describe(IOException failure) {
+    /** Returns the text of a connection failure for operators. */
+    static String describe(IOException failure) {
         String message = Objects.requireNonNullElse(failure.getMessage(), "connection closed");
         return switch (failure) {
             case UnknownHostException _ -> "unknown host";

@@ -68,7 +68,7 @@ public final class LinkServer implements AutoCloseable {
                     Thread.ofPlatform().daemon().name("dr-connection").start(() -> serve(socket));
                 }
             } catch (IOException e) {
-                warn(e.toString());
+                warn(LinkClient.describe(e));
                 LockSupport.parkNanos(port.isClosed() ? 0 : ACCEPT_BACKOFF_NS);
             }
         }
@@ -103,7 +103,11 @@ public final class LinkServer implements AutoCloseable {
         try {
             return keys.secure(plain, false);
         } catch (IOException e) {
-            warn("the TLS handshake with " + plain.getRemoteSocketAddress() + " failed: " + e);
+            warn(
+                    "the TLS handshake with "
+                            + plain.getRemoteSocketAddress()
+                            + " failed: "
+                            + LinkClient.describe(e));
             throw e;
         } finally {
             finished.complete(true);

@@ -1,6 +1,7 @@
 package io.waystation.simulation.site;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -92,6 +93,7 @@ class LinkPortTest {
                 assertThrows(WaystationException.class, () -> client.call(request, TIMEOUT_MS))
                         .getMessage();
         assertTrue(message.contains(reason), message);
+        assertFalse(message.matches(".*(SSL|Socket|EOF)\\w*Exception.*"), message);
     }
 
     private static LinkKeys load(SharedLinkKey key) {
