@@ -369,6 +369,7 @@ final class ConsoleTest {
         browser.go("/nodes");
         browser.click("#invite");
         String invitation = browser.areaText("#invitation");
+        assertEquals("Close", browser.text(":has(> #submit)"), "nothing to cancel");
         try (ConsoleNode joining = ConsoleNode.startReachable();
                 Browser own = Browser.open(joining.url(), "en-US")) {
             own.go("/");
