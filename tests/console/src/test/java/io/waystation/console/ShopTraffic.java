@@ -43,8 +43,25 @@ final class ShopTraffic implements AutoCloseable {
         Future<?> unused = timer.scheduleAtFixedRate(this::round, 0, 1, TimeUnit.SECONDS);
     }
 
-    /** Creates a topic with numbered orders; the last one is the newest. */
+    /** Creates a topic with exactly this many numbered orders; the last one is the newest. */
     void fill(String topic, int count) {
+        Awaitility.await()
+                .atMost(ConsoleCluster.LIMIT)
+                .ignoreExceptions()
+                .until(() -> tryToFill(topic, count));
+    }
+
+    /** A send that is retried on the other broker group is stored twice; then start again. */
+    private boolean tryToFill(String topic, int count) {
+        createAndSend(topic, count);
+        if (client.admin().topicCount(topic).messages() == count) {
+            return true;
+        }
+        client.admin().deleteTopic(topic);
+        return false;
+    }
+
+    private void createAndSend(String topic, int count) {
         client.admin().putTopic(new TopicConfig(topic, 2, 2, 6, false));
         Awaitility.await()
                 .atMost(ConsoleCluster.LIMIT)
