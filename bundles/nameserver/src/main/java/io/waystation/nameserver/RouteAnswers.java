@@ -81,6 +81,9 @@ final class RouteAnswers {
      * readable queues: {@code createTopic} of RocketMQ's clients finds its brokers that way.
      */
     byte[] routeOfTopicOrBrokers(String name, String zone) {
+        if (name.equals(Names.AUTO_CREATE_TOPIC)) {
+            checkTemplateIsWritable();
+        }
         if (!table.allQueues(name).isEmpty()) {
             return route(name, zone);
         }
@@ -103,6 +106,24 @@ final class RouteAnswers {
                         named.stream().map(group -> queues(group, route, isWritable)).toList(),
                         null)
                 .encode();
+    }
+
+    /**
+     * A RocketMQ producer requests the template route once for each new topic. If that route has no
+     * writable queue, the producer keeps it and can never create the topic. After an error, it
+     * requests the route again.
+     */
+    private void checkTemplateIsWritable() {
+        NavigableMap<GroupName, GroupRoute> groups = table.groups();
+        Map<GroupName, TopicRoute> templates = table.allQueues(Names.AUTO_CREATE_TOPIC);
+        if (!templates.isEmpty()
+                && templates.entrySet().stream()
+                        .noneMatch(
+                                each -> isWritable(groups.get(each.getKey()), each.getValue()))) {
+            throw new WireException(
+                    ResponseCode.TOPIC_NOT_EXIST,
+                    "No route: no broker group that creates topics has a writable master");
+        }
     }
 
     /**
@@ -200,9 +221,12 @@ final class RouteAnswers {
     }
 
     private boolean isWritableIn(String zone, @Nullable GroupRoute group, TopicRoute topic) {
+        return group != null && isWritable(group, topic) && group.isIn(zone);
+    }
+
+    private boolean isWritable(@Nullable GroupRoute group, TopicRoute topic) {
         return group != null
                 && group.hasMaster()
-                && group.isIn(zone)
                 && (permissions(group, topic) & QueueData.PERM_WRITE) != 0;
     }
 

@@ -134,6 +134,17 @@ class NameServerTest {
     }
 
     @Test
+    void withholdsTheTemplateRouteFromRocketMqClientsDuringAnElection() {
+        registry.publish(replica(B, NODE_2, 1, 4));
+        assertEquals(ResponseCode.TOPIC_NOT_EXIST, ask(route("TBW102")).code());
+        assertEquals(ResponseCode.SUCCESS, ask(route("TBW102").add("watch", true)).code());
+        assertEquals(ResponseCode.SUCCESS, ask(route("T")).code());
+
+        registry.publish(replica(B, NODE_1, 0, 4));
+        assertEquals(ResponseCode.SUCCESS, ask(route("TBW102")).code());
+    }
+
+    @Test
     void refusesAnUnknownTopicAndSaysWhy() {
         RemotingCommand response = ask(route("Nobody"));
         assertEquals(ResponseCode.TOPIC_NOT_EXIST, response.code());
