@@ -100,7 +100,7 @@ public final class Broker implements AutoCloseable {
         GroupStore opened = null;
         List<SerialExecutor> started = List.of();
         try {
-            StoreCopies.settle(options.folder());
+            StoreCopies.settle(node.stores(), options.group(), options.folder());
             RestoredStore.complete(node.stores(), options.group(), options.folder());
             opened = node.stores().open(options.group(), options.folder());
             HostAddress storeHost = port.storeHost();

@@ -2,6 +2,8 @@ package io.waystation.broker.node;
 
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.PlacementFolder;
+import io.waystation.broker.replica.RetainedStore.Cause;
+import io.waystation.broker.replica.RetainedStores;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -50,6 +54,9 @@ final class NodeGroups implements AutoCloseable {
      * The replicas of a group change their port this far apart, so that the group stays writable.
      */
     private static final long PORT_MOVE_GAP_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final String REPLICA_REMOVED = "the replica was removed from this node";
+    private static final String GROUP_DELETED = "the broker group was deleted";
 
     private final NodeId self;
     private final HostedGroups settings;
@@ -246,7 +253,7 @@ final class NodeGroups implements AutoCloseable {
             BrokerOptions options = hosted.options();
             GroupName group = options.group();
             if (layout.deletedGroups().contains(group)) {
-                remove(group);
+                remove(group, GROUP_DELETED);
             } else if (layout.port(group) != options.bind().getPort() && moving.add(group)) {
                 int turn = Math.max(0, layout.members(group).indexOf(self));
                 executor.schedule(turn * PORT_MOVE_GAP_NS, () -> movePort(group));
@@ -269,25 +276,29 @@ final class NodeGroups implements AutoCloseable {
 
     private void leave(Placement told) {
         placements.keep(told.group(), told.members());
-        remove(told.group());
+        remove(told.group(), REPLICA_REMOVED);
     }
 
-    private void remove(GroupName group) {
+    private void remove(GroupName group, String detail) {
         HostedGroup leaving = groups.remove(group);
         unwanted.remove(group);
         if (leaving != null) {
             leaving.close();
-            LOG.info(
-                    "Removed the replica of group {} from this node. Its data"
-                            + " is kept in {} until you delete it",
-                    group,
-                    placements.setAside(group));
+            LOG.info("Removed the replica of group {} from this node", group);
         }
+        retain(group, detail);
         synchronized (this) {
             endpoints.remove(group);
         }
         healthListener.run();
         lookWhetherReady();
+    }
+
+    private void retain(GroupName group, String detail) {
+        Path store = settings.folder().resolve(group.value());
+        if (Files.exists(store)) {
+            new RetainedStores(settings.folder()).retain(group, store, Cause.REMOVED, detail);
+        }
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.replica.CopyMessage.StoreFile;
+import io.waystation.broker.replica.RetainedStore.Cause;
+import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
@@ -14,14 +16,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * A copy of another replica's store that is to take the place of this one's. It grows in {@code
- * incoming/data} beside the store; once {@code incoming/whole} is there, {@link #settle} removes
- * the old store and everything that belongs to it, but not the quarantine, and moves the new one
- * in. A crash at any step leaves the old store, or what the next {@code settle} ends. For one
- * thread.
+ * incoming/data} beside the store; once {@code incoming/whole} is there, {@link #settle} moves the
+ * old store out, but not its quarantined tails, and the new one in. The old store is {@linkplain
+ * RetainedStores retained} unless it is redundant. A crash at any step leaves the old store, or what
+ * the next {@code settle} ends. For one thread.
  */
 final class IncomingStore {
     private static final String NAME = "incoming";
@@ -39,6 +42,15 @@ final class IncomingStore {
 
     /** The old store is gone: the copy moves in. */
     private final Path cleared;
+
+    /** The old store, until it is retained or deleted. */
+    private final Path replaced;
+
+    /** The old store is damaged, and must not be opened again. */
+    private final Path damaged;
+
+    /** The old store has not been compared with the copy yet. */
+    private final Path unchecked;
 
     private final Runnable beforeChange;
 
@@ -59,6 +71,9 @@ final class IncomingStore {
         data = incoming.resolve("data");
         whole = incoming.resolve("whole");
         cleared = incoming.resolve("cleared");
+        replaced = incoming.resolve("replaced");
+        damaged = incoming.resolve("damaged");
+        unchecked = incoming.resolve("unchecked");
     }
 
     /**
@@ -125,8 +140,9 @@ final class IncomingStore {
     }
 
     /** From now on the copy is the replica's store. */
-    void accept() {
+    void accept(boolean isOldStoreDamaged) {
         try {
+            DurableFiles.replace(isOldStoreDamaged ? damaged : unchecked, file -> {});
             DurableFiles.replace(whole, file -> {});
         } catch (IOException e) {
             throw new WaystationException(
@@ -148,14 +164,17 @@ final class IncomingStore {
      * Puts a copy that was accepted in the place of the store, and removes any other. The store is
      * not open.
      *
+     * @param isRedundant tests the directory of the old store once the copy is in its place
      * @throws WaystationException ({@code FATAL}) when that fails; another try goes on with it
      */
-    void settle() {
+    void settle(GroupName group, Predicate<Path> isRedundant) {
         try {
             if (Files.exists(whole)) {
+                Files.createDirectories(replaced);
+                DurableFiles.fsync(incoming);
                 for (Path old : list(folder)) {
                     if (KEPT.stream().noneMatch(old::endsWith)) {
-                        delete(old);
+                        move(old, replaced.resolve(folder.relativize(old)));
                     }
                 }
                 DurableFiles.fsync(folder);
@@ -167,7 +186,9 @@ final class IncomingStore {
                     move(part, folder.resolve(data.relativize(part)));
                 }
                 DurableFiles.fsync(folder);
-                DurableFiles.fsync(data);
+                if (Files.exists(replaced)) {
+                    dispose(group, isRedundant);
+                }
             }
             delete(incoming);
         } catch (IOException e) {
@@ -176,6 +197,28 @@ final class IncomingStore {
                     "The copy in " + incoming + " cannot become the replica's store: " + e,
                     e);
         }
+    }
+
+    private void dispose(GroupName group, Predicate<Path> isRedundant) throws IOException {
+        // Compared only once: LMDB aborts the process on some damaged pages.
+        boolean mayCompare = Files.exists(unchecked);
+        beforeChange.run();
+        DurableFiles.delete(unchecked);
+        if (mayCompare && isRedundant.test(replaced)) {
+            move(replaced, incoming.resolve("redundant"));
+            return;
+        }
+        beforeChange.run();
+        boolean isDamaged = Files.exists(damaged);
+        RetainedStores.beside(folder)
+                .retain(
+                        group,
+                        replaced,
+                        isDamaged ? Cause.DAMAGED : Cause.REBUILT,
+                        isDamaged
+                                ? "the store was damaged, and the replica was rebuilt"
+                                : "the replica was rebuilt from a log that may lack some of these"
+                                        + " messages");
     }
 
     private void move(Path from, Path to) throws IOException {

@@ -21,8 +21,6 @@ import java.util.stream.Stream;
  */
 public final class PlacementFolder {
     private static final String MEMBERS = ".members";
-    private static final String REMOVED = ".removed-";
-    private static final int NUMBER_MAX = 10_000;
 
     private final Path folder;
 
@@ -57,28 +55,6 @@ public final class PlacementFolder {
             DurableFiles.replace(file(group), text);
         } catch (IOException e) {
             throw failed(file(group), e);
-        }
-    }
-
-    /**
-     * Puts the data of a group aside, whose store is closed: nothing here uses or deletes it any
-     * more.
-     *
-     * @return where it is now
-     */
-    public Path setAside(GroupName group) {
-        Path data = folder.resolve(group.value());
-        try {
-            for (int number = 1; number < NUMBER_MAX; number++) {
-                Path aside = folder.resolve(group.value() + REMOVED + number);
-                if (!Files.exists(aside)) {
-                    DurableFiles.move(data, aside);
-                    return aside;
-                }
-            }
-            throw new IOException("there are already " + NUMBER_MAX + " such directories");
-        } catch (IOException e) {
-            throw failed(data, e);
         }
     }
 

@@ -5,6 +5,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.replication.Quarantine;
@@ -143,6 +144,17 @@ public final class QuarantineFolder implements Quarantine {
             }
         }
         return false;
+    }
+
+    /** Returns the last frame of a log that is not in one of the tails in a directory. */
+    static long lastIndexOutside(Path folder, LogBounds log) {
+        String end = "-" + log.lastIndex() + "-" + log.lastTerm() + QuarantinedTail.SUFFIX;
+        return RetainedStores.children(folder).stream()
+                .map(file -> String.valueOf(file.getFileName()))
+                .filter(name -> name.endsWith(end))
+                .mapToLong(name -> first(name) - 1)
+                .min()
+                .orElse(log.lastIndex());
     }
 
     private static long first(String name) {

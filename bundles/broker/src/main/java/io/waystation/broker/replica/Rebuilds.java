@@ -36,21 +36,30 @@ public final class Rebuilds {
     public void rebuildLagging(NodeId master) {
         Runnable reopen = whenRebuilt;
         if (reopen != null) {
-            copies.fetch(master, () -> engine.retire(() -> accept(reopen), copies::discard));
+            copies.fetch(master, () -> engine.retire(() -> accept(reopen, false), copies::discard));
         }
     }
 
     /** Rebuilds a replica that has stopped and has quarantined what only it holds. */
     public void rebuildStopped(NodeId master) {
+        rebuildStopped(master, false);
+    }
+
+    /** Rebuilds a stopped replica whose store is damaged. That store is always retained. */
+    public void rebuildDamaged(NodeId master) {
+        rebuildStopped(master, true);
+    }
+
+    private void rebuildStopped(NodeId master, boolean isDamaged) {
         Runnable reopen = whenRebuilt;
         if (reopen != null) {
-            copies.fetch(master, () -> accept(reopen));
+            copies.fetch(master, () -> accept(reopen, isDamaged));
         }
     }
 
-    private void accept(Runnable reopen) {
+    private void accept(Runnable reopen, boolean isDamaged) {
         try {
-            copies.accept();
+            copies.accept(isDamaged);
         } catch (WaystationException e) {
             LOG.error("Group {}: {}", engine.setup().group(), e.getMessage());
         }

@@ -10,6 +10,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
@@ -74,8 +75,26 @@ public final class StoreCopies implements AutoCloseable {
      *
      * @throws WaystationException ({@code FATAL}) when that fails
      */
-    public static void settle(Path folder) {
-        new IncomingStore(folder).settle();
+    public static void settle(GroupStoreProvider stores, GroupName group, Path folder) {
+        new IncomingStore(folder).settle(group, old -> isRedundant(stores, group, old, folder));
+    }
+
+    /** Whether each record of the old store is in the new one, in a quarantined tail or expired. */
+    private static boolean isRedundant(
+            GroupStoreProvider stores, GroupName group, Path oldFolder, Path folder) {
+        try (GroupStore old = stores.open(group, oldFolder);
+                GroupStore copy = stores.open(group, folder)) {
+            long lastIndex =
+                    QuarantineFolder.lastIndexOutside(
+                            folder.resolve(QuarantineFolder.NAME), old.log().bounds());
+            return PrefixProof.holds(old.log(), lastIndex, copy.log());
+        } catch (WaystationException e) {
+            LOG.warn(
+                    "Group {}: cannot compare the replaced store with the new one: {}",
+                    group,
+                    e.getMessage());
+            return false;
+        }
     }
 
     /**
@@ -106,8 +125,8 @@ public final class StoreCopies implements AutoCloseable {
      *
      * @throws WaystationException ({@code ERROR}) when that cannot be written down
      */
-    public void accept() {
-        incoming.accept();
+    public void accept(boolean isOldStoreDamaged) {
+        incoming.accept(isOldStoreDamaged);
     }
 
     /** The copy is not wanted. */

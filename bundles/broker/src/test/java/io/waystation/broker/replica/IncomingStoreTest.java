@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.replica.CopyMessage.StoreFile;
+import io.waystation.spi.GroupName;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 
 /** One store takes the place of another, whatever step is the last before a crash. */
 class IncomingStoreTest {
+    private static final GroupName GROUP = new GroupName("g");
     private static final Map<String, String> OLD =
             Map.of(
                     "state/data.mdb", "old state",
@@ -55,7 +57,7 @@ class IncomingStoreTest {
     @Test
     void whatIsNotAcceptedGoesAtTheNextStart() throws IOException {
         Path folder = folderWithCopy("a");
-        new IncomingStore(folder).settle();
+        new IncomingStore(folder).settle(GROUP, _ -> false);
         assertEquals(new TreeMap<>(OLD), content(folder));
     }
 
@@ -65,16 +67,52 @@ class IncomingStoreTest {
         boolean hasCrashed = true;
         while (hasCrashed) {
             Path folder = folderWithCopy("step-" + step);
-            new IncomingStore(folder).accept();
+            new IncomingStore(folder).accept(false);
             hasCrashed = settleUntil(folder, step);
             if (hasCrashed) {
                 settleUntil(folder, step / 2);
-                new IncomingStore(folder).settle();
+                new IncomingStore(folder).settle(GROUP, _ -> false);
             }
             assertEquals(new TreeMap<>(NEW), content(folder), "after step " + step);
+            Map<String, String> retained = content(folder.resolveSibling("g.rebuilt-1"));
+            retained.remove("retained");
+            retained.put("quarantine/1.tail", "tail");
+            assertEquals(new TreeMap<>(OLD), retained, "after step " + step);
+            assertEquals(1, RetainedStores.beside(folder).list().size());
             step++;
         }
         assertTrue(step > OLD.size(), step + " steps");
+    }
+
+    @Test
+    void deletesAnOldStoreThatIsRedundant() throws IOException {
+        Path folder = folderWithCopy("redundant");
+        new IncomingStore(folder).accept(false);
+        new IncomingStore(folder).settle(GROUP, old -> Files.exists(old.resolve("journal/1")));
+        assertEquals(new TreeMap<>(NEW), content(folder));
+        assertEquals(List.of(), RetainedStores.beside(folder).list());
+    }
+
+    @Test
+    void retainsADamagedStoreWithoutOpeningIt() throws IOException {
+        Path folder = folderWithCopy("damaged");
+        new IncomingStore(folder).accept(true);
+        new IncomingStore(folder).settle(GROUP, IncomingStoreTest::crash);
+        assertEquals("g.damaged-1", RetainedStores.beside(folder).list().getFirst().id());
+    }
+
+    @Test
+    void doesNotRepeatAComparisonThatCrashed() throws IOException {
+        Path folder = folderWithCopy("abort");
+        IncomingStore incoming = new IncomingStore(folder);
+        incoming.accept(false);
+        assertThrows(Crash.class, () -> incoming.settle(GROUP, IncomingStoreTest::crash));
+        incoming.settle(GROUP, IncomingStoreTest::crash);
+        assertEquals("g.rebuilt-1", RetainedStores.beside(folder).list().getFirst().id());
+    }
+
+    private static boolean crash(Path old) {
+        throw new Crash();
     }
 
     /** Whether it was stopped before a change of that number. */
@@ -89,7 +127,7 @@ class IncomingStoreTest {
                             }
                         });
         try {
-            incoming.settle();
+            incoming.settle(GROUP, _ -> false);
             return false;
         } catch (Crash crash) {
             return true;
@@ -117,7 +155,7 @@ class IncomingStoreTest {
                     () -> new IncomingStore(folder).begin(List.of(new StoreFile(path, 1))),
                     path);
         }
-        new IncomingStore(folder).settle();
+        new IncomingStore(folder).settle(GROUP, _ -> false);
         assertEquals(new TreeMap<>(OLD), content(folder));
     }
 
@@ -129,7 +167,7 @@ class IncomingStoreTest {
     }
 
     private Path folder(String name) throws IOException {
-        Path folder = root.resolve(name);
+        Path folder = root.resolve(name).resolve("g");
         for (Map.Entry<String, String> file : OLD.entrySet()) {
             Path path = folder.resolve(file.getKey());
             Files.createDirectories(path.getParent());

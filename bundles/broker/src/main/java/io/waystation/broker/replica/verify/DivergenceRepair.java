@@ -107,7 +107,11 @@ final class DivergenceRepair {
                 quarantine.keep(engine.status().term(), log.behind(from - 1));
                 isQuarantined = true;
             }
-            rebuilds.rebuildStopped(master);
+            if (firstWrongIndex == NO_WRONG_FRAME) {
+                rebuilds.rebuildDamaged(master);
+            } else {
+                rebuilds.rebuildStopped(master);
+            }
         }
     }
 

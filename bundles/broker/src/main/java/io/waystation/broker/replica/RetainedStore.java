@@ -1,0 +1,37 @@
+package io.waystation.broker.replica;
+
+import io.waystation.spi.GroupName;
+
+import java.nio.file.Path;
+import java.util.Locale;
+
+/**
+ * A store directory that no replica uses any more, and that stays in the quarantine until an
+ * operator removes it.
+ *
+ * @param id unique among the quarantine entries of this node
+ * @param detail why it was retained, in English; empty if that was not recorded
+ * @param retainedAtMs epoch milliseconds
+ */
+public record RetainedStore(
+        String id, GroupName group, Cause cause, String detail, long retainedAtMs, Path directory) {
+
+    /** What took a store out of use. The names are part of the directory names. */
+    public enum Cause {
+        /** The replica was removed from this node, or its group was deleted. */
+        REMOVED,
+        /** The node joined a cluster. */
+        LEFT,
+        /** The store failed a checksum, or did not open. */
+        DAMAGED,
+        /** A copy of the master's store replaced it. */
+        REBUILT,
+        /** A snapshot of the other site replaced it. */
+        RESEEDED;
+
+        /** Returns the name in lower case. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package io.waystation.broker.replica;
+
+import io.waystation.broker.replica.RetainedStore.Cause;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The stores in a node's quarantine. Each is a directory {@code GROUP.CAUSE-NUMBER} beside the
+ * stores in use, so retaining one is a single rename that needs no disk space. A join leaves {@code
+ * GROUP.left}, and a reseed by an earlier release {@code GROUP.dr/replaced-ID}; both are listed too.
+ *
+ * <p>Thread-safe if the calls that retain stores of one group do not overlap. Methods block on the
+ * disk and throw {@link WaystationException} if it fails.
+ */
+public final class RetainedStores {
+    private static final Logger LOG = LoggerFactory.getLogger(RetainedStores.class);
+    private static final String DETAIL = "retained";
+    private static final int DETAIL_BYTES_MAX = 4_096;
+    private static final int NUMBER_MAX = 10_000;
+    private static final String GROUP = "([A-Za-z0-9_-]{1,64})";
+    private static final Pattern RETAINED =
+            Pattern.compile(GROUP + "\\.(removed|left|damaged|rebuilt|reseeded)(-[0-9]+)?");
+    private static final Pattern SEED_DIRECTORY = Pattern.compile(GROUP + "\\.dr");
+    private static final String REPLACED_BY_SEED = "replaced-";
+
+    private final Path groups;
+
+    /**
+     * @param groups the directory that contains the stores of all groups
+     */
+    public RetainedStores(Path groups) {
+        this.groups = groups;
+    }
+
+    /** Returns the quarantine of the node that has this store directory. */
+    public static RetainedStores beside(Path store) {
+        return new RetainedStores(store.resolve("..").normalize());
+    }
+
+    /**
+     * Moves a closed store into the quarantine, without reading it. After a crash the directory is
+     * either still in its place or in the quarantine.
+     *
+     * @param store the group's directory, or another one on the same file system
+     * @param detail what happened, for the operator
+     * @return the new path
+     * @throws WaystationException ({@code FATAL}) if the directory cannot be renamed
+     */
+    public Path retain(GroupName group, Path store, Cause cause, String detail) {
+        Path target;
+        try {
+            target = unusedName(group, cause);
+            DurableFiles.move(store, target);
+        } catch (IOException e) {
+            throw new WaystationException(
+                    Category.FATAL, "Cannot move " + store + " to the quarantine: " + e, e);
+        }
+        try {
+            DurableFiles.replace(target.resolve(DETAIL), detail);
+        } catch (IOException e) {
+            // The disk may be full. The name still gives the cause.
+            LOG.warn("Cannot record why {} was retained: {}", target, e.toString());
+        }
+        LOG.warn(
+                "Group {}: the previous store is in the quarantine as {} ({}). See 'waystation"
+                        + " quarantine list'",
+                group,
+                target.getFileName(),
+                detail);
+        return target;
+    }
+
+    private Path unusedName(GroupName group, Cause cause) throws IOException {
+        for (int number = 1; number <= NUMBER_MAX; number++) {
+            Path path = groups.resolve(group + "." + cause.label() + "-" + number);
+            if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+                return path;
+            }
+        }
+        throw new IOException("it already holds " + NUMBER_MAX + " such stores");
+    }
+
+    /** Returns the retained stores in the order of their names. Opens none of them. */
+    public List<RetainedStore> list() {
+        return directories().stream().filter(RetainedStores::holdsStore).toList();
+    }
+
+    /** As {@link #list}, plus the directories that hold only the tails of a removed store. */
+    List<RetainedStore> directories() {
+        List<RetainedStore> found = new ArrayList<>();
+        for (Path directory : children(groups)) {
+            String name = String.valueOf(directory.getFileName());
+            Matcher retained = RETAINED.matcher(name);
+            Matcher seed = SEED_DIRECTORY.matcher(name);
+            if (retained.matches()) {
+                Cause cause = Cause.valueOf(retained.group(2).toUpperCase(Locale.ROOT));
+                found.add(describe(name, retained.group(1), cause, directory));
+            } else if (seed.matches()) {
+                for (Path part : children(directory)) {
+                    String partName = String.valueOf(part.getFileName());
+                    if (partName.startsWith(REPLACED_BY_SEED)) {
+                        String group = seed.group(1);
+                        found.add(describe(group + "." + partName, group, Cause.RESEEDED, part));
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    private static RetainedStore describe(String id, String group, Cause cause, Path directory) {
+        Path file = directory.resolve(DETAIL);
+        String detail = "";
+        long retainedAtMs = directory.toFile().lastModified();
+        try (var in = Files.newInputStream(file)) {
+            detail = new String(in.readNBytes(DETAIL_BYTES_MAX), StandardCharsets.UTF_8);
+            retainedAtMs = Files.getLastModifiedTime(file).toMillis();
+        } catch (IOException e) {
+            LOG.debug("{} has no recorded reason: {}", directory, e.toString());
+        }
+        return new RetainedStore(id, new GroupName(group), cause, detail, retainedAtMs, directory);
+    }
+
+    private static boolean holdsStore(RetainedStore store) {
+        return children(store.directory()).stream()
+                .anyMatch(part -> !part.endsWith(QuarantineFolder.NAME));
+    }
+
+    /**
+     * Deletes a retained store permanently. The tails that were quarantined in its directory are
+     * entries of their own, and stay. An interrupted call can be repeated.
+     */
+    public void remove(RetainedStore store) {
+        try {
+            for (Path part : children(store.directory())) {
+                if (!part.endsWith(QuarantineFolder.NAME)) {
+                    deleteTree(part);
+                }
+            }
+            prune(store.directory());
+        } catch (IOException e) {
+            throw new WaystationException(
+                    Category.ERROR, "Cannot delete " + store.directory() + ": " + e, e);
+        }
+    }
+
+    /** Deletes the directory of a removed store once it holds no tail either. */
+    static void prune(Path directory) throws IOException {
+        Path tails = directory.resolve(QuarantineFolder.NAME);
+        if (children(directory).stream().allMatch(tails::equals)
+                && children(tails).stream()
+                        .noneMatch(file -> file.toString().endsWith(QuarantinedTail.SUFFIX))) {
+            deleteTree(directory);
+        }
+    }
+
+    private static void deleteTree(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path part : children(path)) {
+                deleteTree(part);
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
+    /** Returns the sorted entries of a directory; none for a file or a missing path. */
+    static List<Path> children(Path directory) {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.sorted().toList();
+        } catch (NoSuchFileException removedMeanwhile) {
+            return List.of();
+        } catch (IOException e) {
+            throw new WaystationException(Category.ERROR, "Cannot read " + directory + ": " + e, e);
+        }
+    }
+}
