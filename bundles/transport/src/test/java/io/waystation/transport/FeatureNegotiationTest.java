@@ -39,6 +39,8 @@ final class FeatureNegotiationTest {
 
     private static final int TIMEOUT_MS = 60_000;
     private static final String ALL = "n1,n2,n3";
+    private static final String LEVEL_TWO =
+            "stage=MEMBER\nfeatureLevel=2\nclusterId=abc-1\ncreatedMs=5\n";
 
     private final Path homes;
     private final Map<String, TcpTransport> transports = new TreeMap<>();
@@ -124,7 +126,7 @@ final class FeatureNegotiationTest {
         Path log = Files.createDirectories(homes.resolve("n2/groups/g1"));
         start("n2", "n1,n2");
         stopAll();
-        assertEquals(FeatureLevel.V2, start("n2", "n1,n2").peers().required());
+        assertEquals(FeatureLevel.LATEST, start("n2", "n1,n2").peers().required());
         try (RawPeer peer = connectAsFirstRelease()) {
             assertTrue(peer.isClosed());
         }
@@ -141,7 +143,7 @@ final class FeatureNegotiationTest {
         Files.createDirectories(homes.resolve("n1/groups/g1"));
         try (LogLines log = new LogLines(NodeFeatures.class)) {
             start("n1", "n1,n2");
-            await(() -> !log.with("was written at level 2").isEmpty());
+            await(() -> !log.with("was written at level " + FeatureLevel.LATEST).isEmpty());
         }
         awaitReachable(member, 2);
         member.finalizeUpgrade(Set.of());
@@ -210,8 +212,8 @@ final class FeatureNegotiationTest {
     void restoredNodeRefusesOldPeers() throws IOException {
         Files.createDirectories(homes.resolve("n2/groups/g1"));
         Files.createFile(homes.resolve("n2/new-node"));
-        assertEquals(FeatureLevel.V2, open("n2", false).peers().required());
-        assertEquals(FeatureLevel.V2, open("n2", false).peers().required());
+        assertEquals(FeatureLevel.LATEST, open("n2", false).peers().required());
+        assertEquals(FeatureLevel.LATEST, open("n2", false).peers().required());
     }
 
     @Test
@@ -231,11 +233,60 @@ final class FeatureNegotiationTest {
         assertEquals(Optional.of(new ClusterId("abc-1")), open("n1", false).clusterId());
     }
 
+    @Test
+    void clusterAtLevelTwoKeepsItsFilesUntilFinalizedAndItsIdAfterwards() throws IOException {
+        addLevelTwoData("n1", "n2");
+        NodeFeatures third = start("n3", ALL);
+        NodeFeatures second = start("n2", ALL);
+        start("n1", ALL);
+        awaitReachable(second, 3);
+        await(() -> third.clusterId().isPresent());
+        for (String name : nodes.keySet()) {
+            // The second release must be able to start on each of these homes.
+            assertTrue(
+                    Files.readString(homes.resolve(name).resolve("cluster.properties"))
+                            .endsWith(LEVEL_TWO),
+                    name);
+        }
+        fails("cluster is at level 2", () -> third.require(FeatureLevel.V3, "This"));
+
+        second.finalizeUpgrade(Set.of());
+        assertEquals(new ClusterId("abc-1"), awaitOneId());
+    }
+
+    @Test
+    void nodeOfTheSecondReleaseIsAPeerUntilFinalization() throws IOException {
+        addLevelTwoData("n2");
+        NodeFeatures node = start("n2", "n1,n2");
+        Set<NodeId> old = Set.of(new NodeId("n1"));
+        try (RawPeer peer = connectAs(FeatureLevel.V2)) {
+            peer.send(Handshake.AGREED);
+            await(() -> !node.status(old).blockers().isEmpty());
+            fails("n1 runs an older release (feature level 2)", () -> node.finalizeUpgrade(old));
+        }
+        await(() -> node.status(old).blockers().isEmpty());
+        node.finalizeUpgrade(old);
+        try (RawPeer peer = connectAs(FeatureLevel.V2)) {
+            assertTrue(peer.isClosed());
+        }
+    }
+
+    private void addLevelTwoData(String... names) throws IOException {
+        addOldData(names);
+        for (String name : names) {
+            Files.writeString(homes.resolve(name).resolve("cluster.properties"), LEVEL_TWO);
+        }
+    }
+
     private RawPeer connectAsFirstRelease() throws IOException {
+        return connectAs(FeatureLevel.V1);
+    }
+
+    private RawPeer connectAs(FeatureLevel supported) throws IOException {
         RawPeer peer = new RawPeer(port("n2"));
         Credentials credentials = new Credentials(new NodeId("n1"), Cluster.SECRET);
         byte[] hello = credentials.hello();
-        ByteBuffer.wrap(hello).putShort(Integer.BYTES, (short) 1);
+        ByteBuffer.wrap(hello).putShort(Integer.BYTES, (short) supported.number());
         peer.send(hello);
         peer.send(credentials.proof(Credentials.Side.CALLER, hello, peer.receiveHello()));
         return peer;

@@ -34,7 +34,7 @@ final class UpgradeConsoleTest {
             browser.seeText("#preview", "no node can return");
             browser.click("#submit");
             browser.seeTold("Upgrade finalized.");
-            assertEquals(2, node.ask("cluster", "status").path("featureLevel").asInt());
+            assertEquals(3, node.ask("cluster", "status").path("featureLevel").asInt());
             Records.check(test, List.of(node.home()));
         }
     }

@@ -17,10 +17,13 @@ public record FeatureLevel(int number) {
     /** The formats added by the second release. */
     public static final FeatureLevel V2 = new FeatureLevel(2);
 
+    /** The formats added by the third release. */
+    public static final FeatureLevel V3 = new FeatureLevel(3);
+
     /**
      * The highest level that this release supports. Gate features on a numbered constant instead.
      */
-    public static final FeatureLevel LATEST = V2;
+    public static final FeatureLevel LATEST = V3;
 
     public FeatureLevel {
         Check.input(number >= 1, "A feature level must be 1 or greater: %s", number);

@@ -74,7 +74,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         StandaloneLogs logs = new StandaloneLogs(data);
         boolean joinsWithNewerLevel =
                 first.stage() == Stage.JOINING && first.level().isAtLeast(FeatureLevel.V2);
-        // The logs of a node without a state were restored, possibly from a level 2 backup.
+        // The logs of a node without a state were restored, possibly from a newer backup.
         if (joinsWithNewerLevel && (loaded.stage() == Stage.STANDALONE || stored.isEmpty())) {
             logs.record();
         }
@@ -211,8 +211,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
             if (!hasRefusedLowerLevel) {
                 LOG.error(
                         "The cluster is at feature level {}, but {} was written at level {}."
-                                + " Finalize the cluster's upgrade, or stop this node and move that"
-                                + " data away",
+                                + " Upgrade the other nodes and run 'waystation cluster"
+                                + " finalize-upgrade'",
                         next.level(),
                         newerLogs,
                         state.level());

@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Remembers the groups whose logs a node wrote at level 2 while it was standalone, or restored from
- * a backup, and then took into a cluster. Nodes at level 1 must never receive such a log. Not
- * thread-safe.
+ * Remembers the groups whose logs a node wrote above level 1 while it was standalone, or restored
+ * from a backup, and then took into a cluster. Nodes at a lower level must never receive such a
+ * log. Not thread-safe.
  */
 record StandaloneLogs(Path data) {
     private static final String FILE = "standalone-groups";

@@ -50,6 +50,17 @@ final class ClusterSnapshotTest {
     }
 
     @Test
+    void newClusterWithANodeOfTheSecondReleaseStartsAtLevelTwo() {
+        assertEquals(
+                state(Stage.MEMBER, 2, "own", 1),
+                snapshot(
+                                state(Stage.JOINING, 3, "own", 1),
+                                state(Stage.JOINING, 2, "peer", 2),
+                                BOTH)
+                        .next());
+    }
+
+    @Test
     void concurrentFinalizationsChooseTheSameId() {
         FeatureState first = state(Stage.MEMBER, 1, "a", 7);
         FeatureState second = state(Stage.MEMBER, 1, "b", 7);
@@ -61,7 +72,7 @@ final class ClusterSnapshotTest {
     @Test
     void existingIdWinsOverAnOlderProposal() {
         assertEquals(
-                state(Stage.FINALIZED, 2, "peer", 9),
+                state(Stage.FINALIZED, FeatureLevel.LATEST.number(), "peer", 9),
                 snapshot(state(Stage.MEMBER, 1, "own", 1), state(Stage.MEMBER, 2, "peer", 9), BOTH)
                         .finalized());
     }
