@@ -86,6 +86,12 @@ final class GroupLink implements AutoCloseable {
     }
 
     private void control(SiteStatus own) {
+        context.lastKnownPeer()
+                .ifPresent(
+                        peer ->
+                                context.group()
+                                        .authority()
+                                        .observeFeatureLevel(peer.status().featureLevel()));
         try {
             // Before the startup wait ends, so that a new group's log begins with its first epoch.
             context.peer().ifPresent(peer -> linkIfNew(own, peer.status()));

@@ -1,7 +1,7 @@
 package io.waystation.broker.group;
 
 import io.waystation.broker.group.Refusal.Reason;
-import io.waystation.broker.group.site.ThrottledReplica;
+import io.waystation.broker.group.site.MasterReplica;
 import io.waystation.spi.Check;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -201,7 +201,7 @@ final class BatchPipeline {
         if (isUrgent || isDelayed) {
             return;
         }
-        long delayNs = replica instanceof ThrottledReplica throttled ? throttled.delayNs() : 0;
+        long delayNs = replica instanceof MasterReplica master ? master.delayNs() : 0;
         if (delayNs > 0) {
             long delayed = number;
             isDelayed = true;
@@ -228,7 +228,8 @@ final class BatchPipeline {
         }
         if (!isOpen) {
             lastTimeMs = Math.max(lastTimeMs, clock.wallMs());
-            builder.begin(endPosition, lastTimeMs);
+            long epochId = replica instanceof MasterReplica master ? master.epochId() : 0;
+            builder.begin(endPosition, lastTimeMs, epochId);
             isOpen = true;
             isUrgent = false;
             isDelayed = false;

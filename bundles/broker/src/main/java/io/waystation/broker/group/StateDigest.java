@@ -1,5 +1,6 @@
 package io.waystation.broker.group;
 
+import io.waystation.broker.group.lineage.LineageState;
 import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
@@ -29,8 +30,11 @@ public record StateDigest(long position, String sha256) {
                         all,
                         all,
                         (key, value) -> {
-                            add(digest, key);
-                            add(digest, value);
+                            // The lineage has a checksum that a damaged replica may not know.
+                            if (!LineageState.isKey(key)) {
+                                add(digest, key);
+                                add(digest, value);
+                            }
                             return true;
                         });
         return store.appliedIndex() == index

@@ -15,6 +15,7 @@ public final class BatchBuilder {
     private int entryAt = ENTRY_NONE;
     private int count;
     private long kinds;
+    private long epochId;
 
     /**
      * @param initialBytes the initial size of the off-heap buffer
@@ -30,6 +31,14 @@ public final class BatchBuilder {
      * @param storeTimeMs the store time of all its entries
      */
     public void begin(long position, long storeTimeMs) {
+        begin(position, storeTimeMs, 0);
+    }
+
+    /**
+     * Starts a record of an {@linkplain BatchRecord#epochId epoch}, and discards the previous one.
+     */
+    public void begin(long position, long storeTimeMs, long epochId) {
+        this.epochId = epochId;
         Check.that(position >= 0, "negative position %s", position);
         buffer.clear().position(BatchRecord.HEADER_LENGTH);
         buffer.putLong(BatchRecord.POSITION_AT, position).putLong(BatchRecord.TIME_AT, storeTimeMs);
@@ -101,9 +110,9 @@ public final class BatchBuilder {
                 .put(5, (byte) 0)
                 .putShort(6, (short) BatchRecord.HEADER_LENGTH)
                 .putInt(BatchRecord.COUNT_AT, count)
-                .putInt(BatchRecord.COUNT_AT + 4, 0)
+                .putInt(BatchRecord.EPOCH_HIGH_AT, (int) (epochId >>> Integer.SIZE))
                 .putLong(BatchRecord.KINDS_AT, kinds)
-                .putInt(BatchRecord.KINDS_AT + 8, 0)
+                .putInt(BatchRecord.EPOCH_LOW_AT, (int) epochId)
                 .putInt(BatchRecord.CRC_AT, BatchRecord.crcOf(buffer, length));
         return BatchRecord.of(buffer.slice(0, length));
     }

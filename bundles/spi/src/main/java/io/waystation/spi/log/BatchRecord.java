@@ -20,9 +20,9 @@ import java.util.zip.CRC32C;
  *  8 int64  position of its first byte in the log of the group
  * 16 int64  store time, ms since 1970, of every entry; never lower than that of the record before
  * 24 int32  count of entries
- * 28 int32  0
+ * 28 int32  high half of the epoch id
  * 32 int64  kinds: bit k is set when there is an entry of kind k
- * 40 int32  0
+ * 40 int32  low half of the epoch id
  * 44 int32  CRC-32C of bytes 0 to 43 and 48 to the end
  * 48        entries
  * </pre>
@@ -51,7 +51,9 @@ public final class BatchRecord {
     static final int POSITION_AT = 8;
     static final int TIME_AT = 16;
     static final int COUNT_AT = 24;
+    static final int EPOCH_HIGH_AT = 28;
     static final int KINDS_AT = 32;
+    static final int EPOCH_LOW_AT = 40;
     static final int CRC_AT = 44;
     static final int ENTRY_CRC_AT = 8;
 
@@ -116,6 +118,15 @@ public final class BatchRecord {
 
     public long storeTimeMs() {
         return bytes.getLong(TIME_AT);
+    }
+
+    /**
+     * Returns the id of the {@linkplain Lineage epoch} that wrote this record; 0 before feature
+     * level 3 and in an offset gap.
+     */
+    public long epochId() {
+        return ((long) bytes.getInt(EPOCH_HIGH_AT) << Integer.SIZE)
+                | Integer.toUnsignedLong(bytes.getInt(EPOCH_LOW_AT));
     }
 
     public int entryCount() {

@@ -39,6 +39,12 @@ public interface SiteAuthority {
      */
     void observe(int epoch, String primaryAddress, String primaryZone);
 
+    /**
+     * Reports the feature level of the other site. A linked log gets a lineage once both sites are
+     * at level 3.
+     */
+    void observeFeatureLevel(int level);
+
     /** Replaces the permit. With a witness configured, a primary writes only while it has one. */
     void permit(Permit permit);
 

@@ -4,6 +4,8 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.replication.Replica;
@@ -21,7 +23,7 @@ import java.util.function.Consumer;
  * Replica}; mirrored and {@code SITE} records are {@linkplain #submit submitted}. Confined to the
  * group's executor.
  */
-final class MasterLog implements ThrottledReplica {
+final class MasterLog implements MasterReplica {
     /**
      * A strategy may fsync each record: yield in between so that its heartbeats are not delayed.
      */
@@ -37,12 +39,14 @@ final class MasterLog implements ThrottledReplica {
     private final Term term;
     private final SiteState state;
     private final SiteFence fence;
+    private final NodeEnvironment environment;
     private final SerialExecutor executor;
     private final Consumer<WaystationException> failure;
     private final ArrayDeque<BatchRecord> queued = new ArrayDeque<>();
     private final ArrayDeque<Long> uncommittedEnds = new ArrayDeque<>();
     private final ArrayDeque<Submission> submissions = new ArrayDeque<>();
     private long proposedEnd;
+    private long epochId;
     private boolean isScheduled;
 
     private record Submission(long end, CompletableFuture<LogPoint> result) {}
@@ -50,14 +54,15 @@ final class MasterLog implements ThrottledReplica {
     MasterLog(
             Replica replica,
             Term term,
-            SiteState state,
-            SiteFence fence,
+            SiteGate gate,
+            NodeEnvironment environment,
             SerialExecutor executor,
             Consumer<WaystationException> failure) {
         this.replica = replica;
         this.term = term;
-        this.state = state;
-        this.fence = fence;
+        this.state = gate.state();
+        this.fence = gate.fence();
+        this.environment = environment;
         this.executor = executor;
         this.failure = failure;
         this.proposedEnd = state.point().position();
@@ -74,6 +79,26 @@ final class MasterLog implements ThrottledReplica {
 
     boolean isIdle() {
         return end() <= state.point().position();
+    }
+
+    /** Starts a new epoch of the lineage with the next local record. */
+    void startEpoch() {
+        epochId = 0;
+    }
+
+    @Override
+    public long epochId() {
+        while (epochId == 0 && hasLineage()) {
+            epochId = environment.random().nextLong();
+        }
+        return epochId;
+    }
+
+    /** A log that has a lineage proves that both sites were finalized. */
+    private boolean hasLineage() {
+        return !state.lineage().epochs().isEmpty()
+                || (environment.features().isEnabled(FeatureLevel.V3)
+                        && fence.peerSupports(FeatureLevel.V3));
     }
 
     @Override

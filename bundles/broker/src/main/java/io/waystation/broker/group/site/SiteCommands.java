@@ -47,6 +47,11 @@ final class SiteCommands implements SiteAuthority {
     }
 
     @Override
+    public void observeFeatureLevel(int level) {
+        fence.observeFeatureLevel(level);
+    }
+
+    @Override
     public void permit(SiteAuthority.Permit permit) {
         post(() -> fence.permit(permit));
     }
@@ -158,7 +163,9 @@ final class SiteCommands implements SiteAuthority {
         retryUnless(log.isIdle(), "Records are still being committed");
         long timeMs =
                 writers.lastTimeMs() > 0 ? writers.lastTimeMs() : environment.clock().wallMs();
-        log.submit(List.of(entry.toRecord(state.point().position(), timeMs)), result);
+        log.startEpoch();
+        log.submit(
+                List.of(entry.toRecord(state.point().position(), timeMs, log.epochId())), result);
     }
 
     private void requireRole(SiteRole... allowed) {

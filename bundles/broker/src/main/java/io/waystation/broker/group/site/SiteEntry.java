@@ -87,10 +87,10 @@ public record SiteEntry(SiteEpoch epoch, boolean isStale, long divergence) {
     /**
      * Returns the record that appends this entry to a log, with a hole if the epoch starts later.
      */
-    BatchRecord toRecord(long logEnd, long timeMs) {
+    BatchRecord toRecord(long logEnd, long timeMs, long epochId) {
         long position = isStale ? logEnd : epoch.position();
         BatchBuilder builder = new BatchBuilder(RECORD_BYTES);
-        builder.begin(position, timeMs);
+        builder.begin(position, timeMs, epochId);
         if (position > logEnd) {
             var unused = builder.beginEntry(EntryKind.HOLE, VERSION, 0);
             builder.endEntry();

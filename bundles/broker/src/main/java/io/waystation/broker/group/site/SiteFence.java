@@ -1,5 +1,6 @@
 package io.waystation.broker.group.site;
 
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.mastership.Reach;
 import io.waystation.spi.site.SiteAuthority;
@@ -26,6 +27,7 @@ public final class SiteFence {
     private volatile long waitUntilNs;
     private volatile ReadLease readLease = new ReadLease(-1, 0);
     private volatile long positionFloor;
+    private volatile int peerFeatureLevel;
 
     private record ReadLease(int epoch, long untilNs) {}
 
@@ -174,6 +176,15 @@ public final class SiteFence {
             peer = new Peer(epoch, primaryAddress, primaryZone);
         }
         endStartupWait();
+    }
+
+    void observeFeatureLevel(int level) {
+        peerFeatureLevel = level;
+    }
+
+    /** Returns whether the other site, if there is one, has been seen at a feature level. */
+    public boolean peerSupports(FeatureLevel level) {
+        return !setup.hasPeer() || peerFeatureLevel >= level.number();
     }
 
     void endStartupWait() {

@@ -30,6 +30,7 @@ public final class SiteGate {
 
     private final SiteState state;
     private final SiteFence fence;
+    private final NodeEnvironment environment;
     private final NodeClock clock;
     private final SerialExecutor executor;
     private final LocalWriters writers;
@@ -49,6 +50,7 @@ public final class SiteGate {
             SerialExecutor executor,
             LocalWriters writers) {
         this.state = state;
+        this.environment = environment;
         this.clock = environment.clock();
         this.fence = new SiteFence(state, clock, this::isMaster);
         this.executor = executor;
@@ -90,7 +92,7 @@ public final class SiteGate {
 
     /** Starts a mastership; the whole log is applied. */
     public void begin(Replica replica, Term term) {
-        log = new MasterLog(replica, term, state, fence, executor, writers::fail);
+        log = new MasterLog(replica, term, this, environment, executor, writers::fail);
         update();
         if (!isWriting) {
             writers.siteChanged();
@@ -195,6 +197,7 @@ public final class SiteGate {
                     new CompletableFuture<>());
         } else {
             isWriting = true;
+            current.startEpoch();
             writers.start(current, current.term());
         }
     }

@@ -1,6 +1,8 @@
 package io.waystation.broker.group.site;
 
+import io.waystation.broker.group.lineage.LineageState;
 import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.Lineage;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.store.GroupStore;
@@ -28,11 +30,13 @@ public final class SiteState {
 
     private final AtomicReference<@Nullable CompletableFuture<LogPoint>> nextRecord =
             new AtomicReference<>();
+    private final LineageState lineage;
     private volatile SiteEntry entry = SiteEntry.NONE;
     private volatile LogPoint point;
 
     /** Loads the state from a store. */
     public SiteState(GroupStore store) {
+        lineage = new LineageState(store);
         long position = store.status().appliedPosition();
         byte[] storedEntry = store.state().get(ENTRY_KEY);
         if (storedEntry == null) {
@@ -54,6 +58,11 @@ public final class SiteState {
         return entry.epoch();
     }
 
+    /** Returns the lineage of the applied log. */
+    public Lineage lineage() {
+        return lineage.get();
+    }
+
     /** Returns the end of the applied log. */
     public LogPoint point() {
         return point;
@@ -71,6 +80,7 @@ public final class SiteState {
 
     /** Applies a committed record. */
     public void apply(BatchRecord record, StateChanges changes) {
+        lineage.apply(record, changes);
         SiteEntry found = SiteEntry.in(record);
         if (found != null) {
             entry = found;

@@ -1,0 +1,57 @@
+package io.waystation.broker.group.lineage;
+
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.Lineage;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.store.GroupStore;
+
+/** Reads and compares the lineages of open stores that do not change meanwhile. Methods block. */
+public final class StoreLineage {
+    private StoreLineage() {}
+
+    /** Returns the lineage of the applied records, all of which are committed. */
+    public static Lineage applied(GroupStore store) {
+        return new LineageState(store).get();
+    }
+
+    /** Returns the lineage of the whole log, including records that are not applied yet. */
+    public static Lineage appended(GroupStore store) {
+        Lineage lineage = applied(store);
+        for (LogFrame frame : store.log().behind(store.appliedIndex())) {
+            if (frame.kind() == FrameKind.RECORD) {
+                lineage = lineage.after(BatchRecord.of(frame.payload()));
+            }
+        }
+        return lineage;
+    }
+
+    /**
+     * Returns whether two stores are proven to have the same records up to a position. Where their
+     * lineages prove nothing, as before feature level 3, the records that end there are compared.
+     */
+    public static boolean agreeUpTo(GroupStore first, GroupStore second, long position) {
+        Lineage.Comparison comparison = appended(first).compare(appended(second));
+        if (comparison.relation() != Lineage.Relation.UNKNOWN) {
+            return position <= comparison.commonPosition();
+        }
+        int checksum = checksumBefore(first.log(), position);
+        return position == 0
+                || (checksum != 0 && checksum == checksumBefore(second.log(), position));
+    }
+
+    /** Returns the checksum of the record that ends at a position, or 0 if none can be read. */
+    static int checksumBefore(MessageLog log, long position) {
+        try {
+            long index = position == 0 ? -1 : log.indexOf(position - 1);
+            LogFrame frame = index < 0 ? null : log.read(index);
+            BatchRecord record = frame == null ? null : BatchRecord.of(frame.payload());
+            return record != null && record.endPosition() == position ? record.crc() : 0;
+        } catch (WaystationException damaged) {
+            // A damaged record proves nothing, and must not keep the store from opening.
+            return 0;
+        }
+    }
+}

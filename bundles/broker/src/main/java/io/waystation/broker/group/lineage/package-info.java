@@ -1,0 +1,5 @@
+/** Maintains the {@link io.waystation.spi.log.Lineage} of a store, and compares stores by it. */
+@NullMarked
+package io.waystation.broker.group.lineage;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,190 @@
+package io.waystation.spi.log;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The history of a log: which writer wrote which range of positions. It is a function of the
+ * records, so it is the same on every replica and at both sites. Immutable.
+ *
+ * <p>A master draws a random {@linkplain BatchRecord#epochId epoch id} whenever it starts writing,
+ * and puts it into each record. Two logs that contain the same epoch are therefore identical up to
+ * the point where the first of them leaves it. Records from before feature level 3 belong to no
+ * epoch.
+ *
+ * @param logId the id of the epoch that wrote position 0; 0 if the log is empty or began without an
+ *     epoch
+ * @param epochs the newest {@link #EPOCHS_MAX} epochs, oldest first
+ * @param endPosition where the last record ends
+ * @param endChecksum checksum of the last record; 0 if it is unknown or there is none
+ */
+public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endChecksum) {
+    /** Older epochs are forgotten. */
+    public static final int EPOCHS_MAX = 128;
+
+    /** The lineage of an empty log. */
+    public static final Lineage EMPTY = new Lineage(0, List.of(), 0, 0);
+
+    private static final byte VERSION = 1;
+    private static final int EPOCH_BYTES = 2 * Long.BYTES + Integer.BYTES;
+    private static final int HEADER_BYTES = 1 + 2 * Long.BYTES + Integer.BYTES + Short.BYTES;
+
+    /**
+     * Consecutive records of one writer.
+     *
+     * @param startPosition where the preceding record ends
+     * @param previousChecksum checksum of the preceding record; 0 if it is unknown or there is none
+     */
+    public record Epoch(long id, long startPosition, int previousChecksum) {}
+
+    /** How one log relates to another. */
+    public enum Relation {
+        /** Both have the same records. */
+        EQUAL,
+        /** The other log has all records of this one, and more. */
+        PREFIX,
+        /** This log has all records of the other one, and more. */
+        EXTENSION,
+        /** After a common beginning, each has records that the other lacks. */
+        FORKED,
+        /** They began separately and have no record in common. */
+        UNRELATED,
+        /** The known epochs prove none of the above. Compare records, or keep both logs. */
+        UNKNOWN
+    }
+
+    /**
+     * The result of a comparison.
+     *
+     * @param commonPosition up to which the logs are proven identical; 0 if nothing is proven
+     */
+    public record Comparison(Relation relation, long commonPosition) {
+        /** Returns whether the other log is proven to have every record of this one. */
+        public boolean isContained() {
+            return relation == Relation.EQUAL || relation == Relation.PREFIX;
+        }
+    }
+
+    public Lineage {
+        Check.input(epochs.size() <= EPOCHS_MAX, "A lineage has at most %s epochs", EPOCHS_MAX);
+        epochs = List.copyOf(epochs);
+    }
+
+    /** Returns the lineage of this log with one more record. */
+    public Lineage after(BatchRecord record) {
+        long id = record.epochId();
+        if (epochs.isEmpty() ? id == 0 : id == epochs.getLast().id) {
+            return new Lineage(logId, epochs, record.endPosition(), record.crc());
+        }
+        if (id == 0) {
+            // An offset gap, which no master's writer created, is an epoch of its own.
+            id = ((long) record.crc() << Integer.SIZE) ^ record.position();
+        }
+        List<Epoch> next =
+                new ArrayList<>(epochs.subList(epochs.size() / EPOCHS_MAX, epochs.size()));
+        next.add(new Epoch(id, endPosition, endChecksum));
+        return new Lineage(endPosition == 0 ? id : logId, next, record.endPosition(), record.crc());
+    }
+
+    /** Compares this log with another. Records that retention has deleted still count. */
+    public Comparison compare(Lineage other) {
+        long common = Math.max(endOfCommonEpoch(other), lastCommonBoundary(other));
+        if (common == 0 && endPosition > 0 && other.endPosition > 0) {
+            return new Comparison(logId != other.logId ? Relation.UNRELATED : Relation.UNKNOWN, 0);
+        }
+        if (common == endPosition) {
+            return new Comparison(
+                    common == other.endPosition ? Relation.EQUAL : Relation.PREFIX, common);
+        }
+        return new Comparison(
+                common == other.endPosition ? Relation.EXTENSION : Relation.FORKED, common);
+    }
+
+    /** Returns where the first of both logs leaves their newest common epoch, or 0. */
+    private long endOfCommonEpoch(Lineage other) {
+        for (int own = epochs.size() - 1; own >= 0; own--) {
+            int theirs = other.epochs.lastIndexOf(epochs.get(own));
+            if (theirs >= 0) {
+                Epoch ownEnd = boundary(own + 1);
+                Epoch theirEnd = other.boundary(theirs + 1);
+                // A copy of a running master's memory continues its epoch with other records.
+                boolean isContradicted =
+                        ownEnd.startPosition == theirEnd.startPosition
+                                && ownEnd.previousChecksum != 0
+                                && theirEnd.previousChecksum != 0
+                                && ownEnd.previousChecksum != theirEnd.previousChecksum;
+                return isContradicted
+                        ? epochs.get(own).startPosition
+                        : Math.min(ownEnd.startPosition, theirEnd.startPosition);
+            }
+        }
+        return 0;
+    }
+
+    /** Returns the last position at which both lineages name the same record, or 0. */
+    private long lastCommonBoundary(Lineage other) {
+        for (int own = epochs.size(); own >= 0; own--) {
+            Epoch point = boundary(own);
+            for (int theirs = other.epochs.size(); theirs >= 0; theirs--) {
+                Epoch candidate = other.boundary(theirs);
+                if (point.previousChecksum != 0
+                        && point.startPosition == candidate.startPosition
+                        && point.previousChecksum == candidate.previousChecksum) {
+                    return point.startPosition;
+                }
+            }
+        }
+        return 0;
+    }
+
+    /** Returns an epoch; after the last one, the end of the log in the form of an epoch. */
+    private Epoch boundary(int index) {
+        return index < epochs.size() ? epochs.get(index) : new Epoch(0, endPosition, endChecksum);
+    }
+
+    /**
+     * Returns the stored and transmitted form, of at most 2,583 bytes. Big-endian:
+     *
+     * <pre>
+     * int8 version (1), int64 log id, int64 end position, int32 end checksum, int16 n,
+     * n times (int64 id, int64 start position, int32 previous checksum)
+     * </pre>
+     */
+    public byte[] encode() {
+        ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + epochs.size() * EPOCH_BYTES);
+        out.put(VERSION).putLong(logId).putLong(endPosition).putInt(endChecksum);
+        out.putShort((short) epochs.size());
+        for (Epoch epoch : epochs) {
+            out.putLong(epoch.id).putLong(epoch.startPosition).putInt(epoch.previousChecksum);
+        }
+        return out.array();
+    }
+
+    /**
+     * Reads what {@link #encode} wrote, and advances the buffer.
+     *
+     * @throws WaystationException ({@code ERROR}) if it is malformed or of a later version
+     */
+    public static Lineage decode(ByteBuffer in) {
+        try {
+            int version = in.get();
+            Check.input(version == VERSION, "Unknown lineage version %s", version);
+            long logId = in.getLong();
+            long endPosition = in.getLong();
+            int endChecksum = in.getInt();
+            List<Epoch> epochs = new ArrayList<>();
+            for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
+                epochs.add(new Epoch(in.getLong(), in.getLong(), in.getInt()));
+            }
+            return new Lineage(logId, epochs, endPosition, endChecksum);
+        } catch (BufferUnderflowException e) {
+            throw new WaystationException(Category.ERROR, "A lineage is truncated", e);
+        }
+    }
+}
