@@ -9,8 +9,8 @@ import io.waystation.spi.alarm.ReplicaAlarm;
  *     where there is no number
  * @param sinceMs since when this node has seen it, ms since 1970
  * @param subject distinguishes the alarms of one kind that a replica raises; otherwise empty
- * @param detail the replica's own description, in English; empty unless a replica raised the alarm,
- *     in which case {@code of} is {@code group@node}
+ * @param detail the description in English; empty unless a node or a replica raised the alarm. For
+ *     a replica, {@code of} is {@code group@node}
  */
 public record Alarm(Kind kind, String of, long value, long sinceMs, String subject, String detail) {
     /** Creates an alarm that the console has detected itself. */
@@ -20,14 +20,23 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
 
     /** Converts an alarm that a replica ({@code group@node}) has raised. */
     static Alarm raisedBy(String replica, ReplicaAlarm alarm, long nowMs) {
+        return convert(replica, alarm, Kind.REPLICA, nowMs);
+    }
+
+    /** Converts an alarm that a node or one of its plugins has raised. */
+    static Alarm raisedByNode(String node, ReplicaAlarm alarm, long nowMs) {
+        return convert(node, alarm, Kind.NODE, nowMs);
+    }
+
+    private static Alarm convert(String source, ReplicaAlarm alarm, Kind general, long nowMs) {
         for (Kind kind : Kind.values()) {
             if (kind.name().equals(alarm.kind())) {
                 return new Alarm(
-                        kind, replica, alarm.value(), nowMs, alarm.subject(), alarm.message());
+                        kind, source, alarm.value(), nowMs, alarm.subject(), alarm.message());
             }
         }
         String subject = (alarm.kind() + " " + alarm.subject()).strip();
-        return new Alarm(Kind.REPLICA, replica, alarm.value(), nowMs, subject, alarm.message());
+        return new Alarm(general, source, alarm.value(), nowMs, subject, alarm.message());
     }
 
     Alarm since(long timeMs) {
@@ -50,6 +59,8 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         REPLICA_DIVERGED,
         /** A replica has raised an alarm whose kind is not listed here; the subject names it. */
         REPLICA,
+        /** A node has raised an alarm whose kind is not listed here; the subject names it. */
+        NODE,
         /** A plugin on a node has raised an alarm; the subject names the plugin. */
         PLUGIN,
         /** A replica's disk has reached its reserve; a master refuses sends. */

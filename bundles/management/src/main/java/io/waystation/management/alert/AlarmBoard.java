@@ -20,6 +20,7 @@ public final class AlarmBoard {
     private Map<Cause, Alarm> seen = Map.of();
     private Map<Cause, Alarm> raised = Map.of();
     private Map<Cause, Alarm> ofPlugins = Map.of();
+    private Map<Cause, Alarm> ofNodes = Map.of();
     private long lookedMs;
 
     /**
@@ -59,18 +60,27 @@ public final class AlarmBoard {
 
     /** Replaces the alarms that plugins have raised, which are given by node. */
     public synchronized void collectPlugins(long nowMs, Map<String, List<ReplicaAlarm>> byNode) {
+        ofPlugins = updated(ofPlugins, nowMs, byNode);
+    }
+
+    /** Replaces the alarms that nodes have raised, which are given by node. */
+    public synchronized void collectNodes(long nowMs, Map<String, List<ReplicaAlarm>> byNode) {
+        ofNodes = updated(ofNodes, nowMs, byNode);
+    }
+
+    private static Map<Cause, Alarm> updated(
+            Map<Cause, Alarm> before, long nowMs, Map<String, List<ReplicaAlarm>> byNode) {
         Map<Cause, Alarm> next = new HashMap<>();
         byNode.forEach(
                 (node, alarms) -> {
                     for (ReplicaAlarm each : alarms) {
-                        Alarm alarm = Alarm.raisedBy(node, each, nowMs);
+                        Alarm alarm = Alarm.raisedByNode(node, each, nowMs);
                         next.put(
                                 alarm.cause(),
-                                alarm.since(
-                                        ofPlugins.getOrDefault(alarm.cause(), alarm).sinceMs()));
+                                alarm.since(before.getOrDefault(alarm.cause(), alarm).sinceMs()));
                     }
                 });
-        ofPlugins = next;
+        return next;
     }
 
     /** The most urgent kinds first. */
@@ -79,7 +89,8 @@ public final class AlarmBoard {
                 seen.values().stream().filter(alarm -> alarm.sinceMs() < lookedMs);
         return Stream.concat(
                         confirmed,
-                        Stream.concat(raised.values().stream(), ofPlugins.values().stream()))
+                        Stream.of(raised, ofNodes, ofPlugins)
+                                .flatMap(each -> each.values().stream()))
                 .sorted(
                         Comparator.comparing(Alarm::kind)
                                 .thenComparing(Alarm::of)

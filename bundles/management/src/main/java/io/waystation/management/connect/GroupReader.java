@@ -43,8 +43,12 @@ public final class GroupReader {
      * What was learned about one time.
      *
      * @param view null on a node that is alone
+     * @param replicas the status of the replicas that have a route, by group
      */
-    public record Reading(@Nullable ControllerView view, List<BrokerGroup> groups) {}
+    public record Reading(
+            @Nullable ControllerView view,
+            List<BrokerGroup> groups,
+            Map<String, List<ReplicaFacts>> replicas) {}
 
     public GroupReader(Cluster cluster, Controller controller) {
         this.cluster = cluster;
@@ -73,7 +77,7 @@ public final class GroupReader {
     private static Reading reading(
             @Nullable ControllerView view, Map<String, List<ReplicaFacts>> facts) {
         if (view == null) {
-            return new Reading(view, alone(facts));
+            return new Reading(view, alone(facts), facts);
         }
         List<BrokerGroup> groups = new ArrayList<>();
         for (GroupRecord group : view.state().groups().values()) {
@@ -83,7 +87,7 @@ public final class GroupReader {
             boolean isDecided = !group.registrations().isEmpty() || said.isEmpty();
             groups.add(isDecided ? decided(group, said) : selfElected(group, said));
         }
-        return new Reading(view, groups);
+        return new Reading(view, groups, facts);
     }
 
     /** What all replicas say that the name servers know, by group. */

@@ -13,6 +13,10 @@ import java.util.stream.Stream;
  */
 public record Finding(
         Kind kind, Severity severity, String group, List<String> subjects, String message) {
+    Finding withDetail(String detail) {
+        return new Finding(kind, severity, group, subjects, message + " " + detail);
+    }
+
     /** The importance of a finding, highest first. */
     public enum Severity {
         ERROR,
@@ -70,7 +74,9 @@ public record Finding(
         VIP_PORT_OVERLAP(
                 Severity.WARNING,
                 "{1}. Clients that use the VIP channel may fail. To move the port, run: waystation"
-                        + " broker-group move-port {0}");
+                        + " broker-group move-port {0}"),
+        ALARM(Severity.ERROR, "Active alarm: {1}."),
+        ADVISORY_ALARM(Severity.WARNING, "Active alarm: {1}.");
 
         private final Severity severity;
         private final String pattern;

@@ -6,10 +6,12 @@ import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.PortAllocator;
 import io.waystation.management.ManagementException;
+import io.waystation.management.alert.NodeAlarms;
 import io.waystation.management.cluster.Nodes;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Replica;
+import io.waystation.management.connect.ReplicaFacts;
 import io.waystation.management.resilience.ClusterLayout.Health;
 import io.waystation.management.resilience.ClusterLayout.Member;
 import io.waystation.management.rpc.NodeCalls;
@@ -37,9 +39,15 @@ public final class LayoutReader {
     private final NodeCalls calls;
     private final Nodes.Self self;
     private final ClusterUpgrade upgrade;
+    private final NodeAlarms alarms;
 
     public LayoutReader(
-            GroupReader groups, NodeCalls calls, Nodes.Self self, ClusterUpgrade upgrade) {
+            GroupReader groups,
+            NodeCalls calls,
+            Nodes.Self self,
+            ClusterUpgrade upgrade,
+            NodeAlarms alarms) {
+        this.alarms = alarms;
         this.groups = groups;
         this.calls = calls;
         this.self = self;
@@ -55,6 +63,11 @@ public final class LayoutReader {
 
     GroupReader.Reading readGroups() {
         return groups.read();
+    }
+
+    /** Returns a finding for each alarm of a node or replica. */
+    List<Finding> alarms(Map<String, List<ReplicaFacts>> replicas) {
+        return AlarmFindings.of(alarms.ofCluster(), replicas);
     }
 
     int featureLevel() {

@@ -17,8 +17,10 @@ import io.waystation.management.connect.GroupReader;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
@@ -62,6 +64,8 @@ public final class Resilience {
                     new ClusterLayout(reader.nodes(ControllerState.EMPTY), List.of(), List.of());
             List<Finding> findings = new ArrayList<>(new ResilienceCheck(layout).faults());
             findings.addFirst(Finding.Kind.NO_CONTROLLER.of("", List.of()));
+            findings.addAll(reader.alarms(Map.of()));
+            findings.sort(Comparator.comparing(Finding::severity));
             return new ResilienceReport(
                     false,
                     false,
@@ -75,7 +79,8 @@ public final class Resilience {
                         MasterBalance.plan(reading.groups()).stream()
                                 .map(HandOver::from)
                                 .distinct()
-                                .toList());
+                                .toList(),
+                        reader.alarms(reading.replicas()));
     }
 
     /**
@@ -157,7 +162,7 @@ public final class Resilience {
                 repair.steps(),
                 repair.hasTwoZones(),
                 obstacle(repair, belowMinZones),
-                new ResilienceCheck(repair.target()).report(List.of()));
+                new ResilienceCheck(repair.target()).report(List.of(), List.of()));
     }
 
     private String obstacle(Repair repair, String belowMinZones) {

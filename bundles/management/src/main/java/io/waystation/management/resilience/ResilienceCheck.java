@@ -22,13 +22,15 @@ public final class ResilienceCheck {
 
     /**
      * @param crowded the nodes that should hand a master over
+     * @param alarms the findings for the active alarms
      */
-    ResilienceReport report(List<String> crowded) {
+    ResilienceReport report(List<String> crowded, List<Finding> alarms) {
         List<String> zones = List.copyOf(layout.zones().keySet());
         boolean hasZones = zones.size() > 1;
         List<Finding> nodeLoss = nodeLoss();
         List<Finding> zoneLoss = hasZones ? zoneLoss() : List.of();
         List<Finding> all = new ArrayList<>(faults());
+        all.addAll(alarms);
         all.addAll(nodeLoss);
         all.addAll(zoneLoss);
         if (!hasZones && layout.nodes().size() > 1) {

@@ -8,6 +8,7 @@ import io.waystation.management.acl.NodeAccess;
 import io.waystation.management.alert.AlarmBoard;
 import io.waystation.management.alert.AlarmReceiver;
 import io.waystation.management.alert.Certificates;
+import io.waystation.management.alert.NodeAlarms;
 import io.waystation.management.alert.Notifier;
 import io.waystation.management.auth.Account;
 import io.waystation.management.auth.Accounts;
@@ -110,7 +111,7 @@ public final class Management {
     private final SettingsBackup settingsBackup;
     private final HistoryStore history;
     private final Sampler sampler;
-    private final PeriodicRefresh pluginAlarms;
+    private final PeriodicRefresh alarmPolling;
     private final SecretFile setupCode;
     private final SecretFile localKey;
     private final ResumeToken ticket;
@@ -127,7 +128,8 @@ public final class Management {
             @Reference PluginExtensions extensions,
             @Reference NodeAccess access,
             @Reference ClusterTopology topology,
-            @Reference NodeNetworks networks) {
+            @Reference NodeNetworks networks,
+            @Reference NodeAlarms nodeAlarms) {
         this.settings = settings;
         Path data = Path.of(settings.data_folder());
         InstantSource clock = InstantSource.system();
@@ -193,6 +195,7 @@ public final class Management {
                         backups,
                         history,
                         alarms,
+                        nodeAlarms,
                         new Monitoring(
                                 settings.node_id(),
                                 () -> areRolesRunning(settings, context),
@@ -228,11 +231,14 @@ public final class Management {
                         parts.monitoring(),
                         clock);
         sampler.start();
-        pluginAlarms =
+        alarmPolling =
                 new PeriodicRefresh(
-                        "plugin-alarms",
-                        () -> alarms.collectPlugins(clock.millis(), extensions.clusterAlarms()));
-        pluginAlarms.start();
+                        "node-alarms",
+                        () -> {
+                            alarms.collectNodes(clock.millis(), nodeAlarms.ofCluster());
+                            alarms.collectPlugins(clock.millis(), extensions.clusterAlarms());
+                        });
+        alarmPolling.start();
         shared.follow(
                 () -> {
                     endSetUp();
@@ -467,7 +473,7 @@ public final class Management {
         backups.close();
         cluster.close();
         sampler.close();
-        pluginAlarms.close();
+        alarmPolling.close();
         parts.access().clientAudit().detach();
         parts.monitoring().close();
         shared.close();

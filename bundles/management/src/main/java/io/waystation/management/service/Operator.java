@@ -10,6 +10,7 @@ import io.waystation.management.acl.NodeAccess;
 import io.waystation.management.alert.AlarmBoard;
 import io.waystation.management.alert.Alarms;
 import io.waystation.management.alert.ClusterSettings;
+import io.waystation.management.alert.NodeAlarms;
 import io.waystation.management.audit.AuditLog;
 import io.waystation.management.audit.AuditStore;
 import io.waystation.management.auth.Accounts;
@@ -151,7 +152,12 @@ public final class Operator {
         voters = new Voters(context, controller, configuration, known);
         upgrades = new Upgrades(context, parts.upgrade());
         LayoutReader layouts =
-                new LayoutReader(reader, parts.nodeCalls(), parts.self(), parts.upgrade());
+                new LayoutReader(
+                        reader,
+                        parts.nodeCalls(),
+                        parts.self(),
+                        parts.upgrade(),
+                        parts.nodeAlarms());
         rollingUpgrades = new RollingUpgrades(context, layouts, parts.container());
         resilience = new Resilience(context, layouts, configuration, nodes);
         diagnosis = new Diagnostics(context, parts.logFolder());
@@ -206,6 +212,7 @@ public final class Operator {
             BackupRuns backups,
             HistoryStore history,
             AlarmBoard alarms,
+            NodeAlarms nodeAlarms,
             Monitoring monitoring,
             PluginExtensions extensions,
             PluginPanels panels,

@@ -302,7 +302,7 @@ final class BrokerGroupTest {
     }
 
     private static List<RestartEffect> restart(BrokerGroup group, String node) {
-        return RestartEffect.of(new GroupReader.Reading(null, List.of(group)), node);
+        return RestartEffect.of(new GroupReader.Reading(null, List.of(group), Map.of()), node);
     }
 
     private static List<RestartEffect> effect(Outcome outcome, String next) {

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.management.connect.ReplicaFacts;
 import io.waystation.management.resilience.ClusterLayout.Health;
 import io.waystation.management.resilience.ClusterLayout.Member;
+import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Layouts are written as one zone letter per node; {@code w} is a witness. */
@@ -47,7 +50,7 @@ class ResilienceCheckTest {
     }
 
     private static ResilienceReport report(ClusterLayout layout) {
-        return new ResilienceCheck(layout).report(List.of());
+        return new ResilienceCheck(layout).report(List.of(), List.of());
     }
 
     private static String findings(ClusterLayout layout) {
@@ -69,6 +72,41 @@ class ResilienceCheckTest {
         assertEquals(layout("aaa", "123", "123", "minInSync", "2"), repaired);
         assertTrue(report(repaired).passed());
         assertFalse(report(repaired).survivesZoneLoss());
+    }
+
+    @Test
+    void anAlarmFailsTheCheckUnlessItIsAdvisory() {
+        assertEquals("ERROR", severityOfNodeAlarm("DISK_STALLED"));
+        assertEquals("ERROR", severityOfNodeAlarm("KIND_OF_A_LATER_RELEASE"));
+        assertEquals("WARNING", severityOfNodeAlarm("QUARANTINE"));
+    }
+
+    @Test
+    void damageFailsTheCheckOnlyUntilItIsRepaired() {
+        Map<String, String> runtime = new HashMap<>(Map.of("waystation.node", "n1"));
+        new ReplicaAlarm("REPLICA_DAMAGED", "n1", 0, "Own damage.").addTo(runtime);
+        new ReplicaAlarm("REPLICA_DAMAGED", "n2", 0, "Repaired.").addTo(runtime);
+
+        assertEquals(
+                Set.of(
+                        "ERROR Active alarm: REPLICA_DAMAGED, g1@n1. Own damage.",
+                        "WARNING Active alarm: REPLICA_DAMAGED, g1@n1. Repaired."),
+                AlarmFindings.of(Map.of(), Map.of("g1", List.of(new ReplicaFacts("", runtime))))
+                        .stream()
+                        .map(finding -> finding.severity() + " " + finding.message())
+                        .collect(Collectors.toSet()));
+    }
+
+    private static String severityOfNodeAlarm(String kind) {
+        List<Finding> alarms =
+                AlarmFindings.of(
+                        Map.of("n2", List.of(new ReplicaAlarm(kind, "", 0, "Detail."))), Map.of());
+        ResilienceReport report =
+                new ResilienceCheck(layout("aaa", "123", "123")).report(List.of(), alarms);
+        Finding first = report.findings().getFirst();
+        assertEquals(List.of(kind, "n2"), first.subjects());
+        assertEquals(first.severity() != Finding.Severity.ERROR, report.passed());
+        return first.severity().name();
     }
 
     @Test

@@ -15,7 +15,8 @@ import java.io.PrintWriter;
         name = "check",
         description = {
             "Checks whether the cluster survives the loss of any node and of any zone.",
-            "Exit code 1: it does not, or a node or voter is down. A single zone is not a failure."
+            "Exit code 1: it does not, a node or voter is down, or an alarm reports a fault. A"
+                + " single zone is not a failure."
         })
 final class CheckCommand extends ConsoleCommand {
     @Override

@@ -1,0 +1,114 @@
+package io.waystation.management.alert;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+
+/**
+ * Collects the alarms of this node's {@link NodeAlarmSource}s and serves them to the other nodes.
+ * Runs on every node. Thread-safe.
+ */
+@Component(service = NodeAlarms.class, immediate = true)
+public final class NodeAlarms {
+    /** Maximum number of alarms that are read from one source. */
+    static final int PER_SOURCE_MAX = 200;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeAlarms.class);
+    private static final NodeCall<String, Response> CALL =
+            new NodeCall<>("node.alarms", String.class, Response.class, Duration.ofSeconds(5))
+                    .readOnly();
+
+    record Response(List<ReplicaAlarm> alarms) {}
+
+    private final NodeTransport transport;
+    private final NodeCalls calls;
+    private final List<NodeAlarmSource> sources = new CopyOnWriteArrayList<>();
+
+    @Activate
+    public NodeAlarms(@Reference NodeTransport transport, @Reference NodeCalls calls) {
+        this.transport = transport;
+        this.calls = calls;
+        calls.serve(CALL, _ -> new Response(local()));
+    }
+
+    /** Includes a source from now on. */
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public void addSource(NodeAlarmSource source) {
+        sources.add(source);
+    }
+
+    /** Stops polling a source. */
+    public void removeSource(NodeAlarmSource source) {
+        sources.remove(source);
+    }
+
+    /** Returns the alarms of this node. Does not block. */
+    public List<ReplicaAlarm> local() {
+        return sources.stream().flatMap(NodeAlarms::poll).toList();
+    }
+
+    private static Stream<ReplicaAlarm> poll(NodeAlarmSource source) {
+        try {
+            List<ReplicaAlarm> alarms = source.alarms();
+            return alarms.size() <= PER_SOURCE_MAX
+                    ? alarms.stream()
+                    : Stream.concat(
+                            alarms.stream().limit(PER_SOURCE_MAX),
+                            incomplete(source, "it has more than " + PER_SOURCE_MAX));
+        } catch (RuntimeException e) {
+            return incomplete(source, e.toString());
+        }
+    }
+
+    private static Stream<ReplicaAlarm> incomplete(NodeAlarmSource source, String cause) {
+        return Stream.of(
+                new ReplicaAlarm(
+                        "ALARMS_INCOMPLETE",
+                        source.getClass().getName(),
+                        0,
+                        "Not all alarms of this component are listed: " + cause));
+    }
+
+    /**
+     * Returns the alarms of all nodes that respond, by node. Blocks for five seconds at most.
+     * Unreachable nodes are detected elsewhere.
+     */
+    public Map<String, List<ReplicaAlarm>> ofCluster() {
+        Map<String, List<ReplicaAlarm>> byNode = new ConcurrentSkipListMap<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (NodeId node : transport.nodes()) {
+                threads.execute(() -> read(node.value(), byNode));
+            }
+        }
+        return byNode;
+    }
+
+    private void read(String node, Map<String, List<ReplicaAlarm>> byNode) {
+        try {
+            byNode.put(node, calls.call(node, CALL, "").alarms());
+        } catch (ManagementException e) {
+            LOG.debug("Failed to read the alarms of node {}: {}", node, e.getMessage());
+        }
+    }
+}

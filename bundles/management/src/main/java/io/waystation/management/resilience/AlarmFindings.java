@@ -1,0 +1,70 @@
+package io.waystation.management.resilience;
+
+import io.waystation.management.connect.ReplicaFacts;
+import io.waystation.management.resilience.Finding.Kind;
+import io.waystation.spi.alarm.ReplicaAlarm;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Turns the alarms of nodes and replicas into findings. An alarm is an error unless its kind is
+ * known to leave the service and the redundancy intact, so that a new kind is never ignored.
+ */
+final class AlarmFindings {
+    private static final Set<String> ADVISORY =
+            Set.of(
+                    "BELOW_MIN_ZONES",
+                    "DISK_PRESSURE",
+                    "DR_FAILOVER",
+                    "DR_LAG",
+                    "DR_LINK",
+                    "DR_SETTINGS",
+                    "JMS_BRIDGE_BROKEN",
+                    "METADATA_LIMIT",
+                    "QUARANTINE",
+                    "RETENTION_PAUSED",
+                    "SET_ASIDE",
+                    "UNREAD_DELETED",
+                    "UNREAD_EXPIRING");
+
+    /** The master repeats these for an hour after the repair; the subject is the affected node. */
+    private static final Set<String> REPEATED_BY_MASTER =
+            Set.of("REPLICA_DAMAGED", "REPLICA_DIVERGED");
+
+    private AlarmFindings() {}
+
+    /**
+     * @param nodes the node alarms, by node
+     * @param replicas the status of the replicas, by broker group
+     */
+    static List<Finding> of(
+            Map<String, List<ReplicaAlarm>> nodes, Map<String, List<ReplicaFacts>> replicas) {
+        List<Finding> findings = new ArrayList<>();
+        nodes.forEach(
+                (node, alarms) -> alarms.forEach(alarm -> findings.add(finding("", node, alarm))));
+        replicas.forEach(
+                (group, ofGroup) -> {
+                    for (ReplicaFacts replica : ofGroup) {
+                        for (ReplicaAlarm alarm : replica.alarms()) {
+                            findings.add(finding(group, replica.node(), alarm));
+                        }
+                    }
+                });
+        return findings;
+    }
+
+    private static Finding finding(String group, String node, ReplicaAlarm alarm) {
+        boolean isAdvisory =
+                ADVISORY.contains(alarm.kind())
+                        || (!group.isEmpty()
+                                && REPEATED_BY_MASTER.contains(alarm.kind())
+                                && !alarm.subject().equals(node));
+        String place = group.isEmpty() ? node : group + "@" + node;
+        return (isAdvisory ? Kind.ADVISORY_ALARM : Kind.ALARM)
+                .of(group, List.of(alarm.kind(), place))
+                .withDetail(alarm.message());
+    }
+}
