@@ -61,7 +61,7 @@ final class GroupQueues {
             ClientCore core, ConsumerOptions options, MessageListener listener, Executor threads) {
         this.core = core;
         this.options = options;
-        calls = new QueueCalls(core);
+        calls = new QueueCalls(core, !options.isBroadcasting());
         ownOffsets = options.isBroadcasting() ? new OwnOffsets(options.offsetFile()) : null;
         Executor guarded = task -> executeOrDrop(threads, task);
         if (options.isOrdered() && !options.isBroadcasting()) {

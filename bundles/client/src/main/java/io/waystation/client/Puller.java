@@ -22,7 +22,7 @@ public final class Puller {
     Puller(ClientCore core, String group) {
         this.core = core;
         this.group = group;
-        calls = new QueueCalls(core);
+        calls = new QueueCalls(core, false);
     }
 
     /** The queues of a topic that can be read now. */

@@ -21,9 +21,14 @@ final class QueueCalls {
     private static final int SUBSCRIPTION = 0x4;
 
     private final ClientCore core;
+    private final boolean isConsumer;
 
-    QueueCalls(ClientCore core) {
+    /**
+     * @param isConsumer whether the caller is a group member whose offsets the broker keeps
+     */
+    QueueCalls(ClientCore core, boolean isConsumer) {
         this.core = core;
+        this.isConsumer = isConsumer;
     }
 
     /**
@@ -49,7 +54,8 @@ final class QueueCalls {
                         .add("suspendTimeoutMillis", holdMs)
                         .add("subscription", subscription.expression())
                         .add("subVersion", subscription.version())
-                        .add("expressionType", subscription.expressionType());
+                        .add("expressionType", subscription.expressionType())
+                        .addIfPresent(WaystationRequestCode.CONSUMER_FIELD, isConsumer ? "1" : null);
         long timeoutMs = holdMs + core.options().callTimeoutMs();
         return reader(queue)
                 .thenCompose(
@@ -166,6 +172,7 @@ final class QueueCalls {
                 request(RequestCode.UPDATE_CONSUMER_OFFSET, queue)
                         .add("consumerGroup", group)
                         .add("commitOffset", offset)
+                        .addIfPresent(WaystationRequestCode.CONSUMER_FIELD, isConsumer ? "1" : null)
                         .addIfPresent(WaystationRequestCode.RESET_FIELD, isReset ? "true" : null);
         return reader(queue)
                 .thenCompose(

@@ -8,5 +8,11 @@ public final class WaystationRequestCode {
     /** The header field that marks an offset commit as an operator's reset, which is audited. */
     public static final String RESET_FIELD = "waystationReset";
 
+    /**
+     * The header field that marks the pulls and commits of a consumer whose offsets the broker
+     * keeps. They can reach a new master before the consumer's heartbeat.
+     */
+    public static final String CONSUMER_FIELD = "waystationConsumer";
+
     private WaystationRequestCode() {}
 }

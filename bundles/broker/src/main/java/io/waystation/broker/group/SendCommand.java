@@ -58,10 +58,13 @@ public abstract class SendCommand implements Completion {
 
     /**
      * Returns whether the response must wait for the commit under every strategy. A producer
-     * identifies a half message by its position, which a failover can reuse until then.
+     * identifies a half message by its position, which a failover can reuse until then. A consumer
+     * moves its offset past a message once its retry or dead letter is acknowledged.
      */
     final boolean needsCommit() {
-        return messages.getFirst().half() != null;
+        return messages.getFirst().half() != null
+                || Names.isRetry(topic())
+                || Names.isDeadLetter(topic());
     }
 
     final int topicQueues() {

@@ -4,6 +4,7 @@ import io.waystation.wire.Language;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.Serialization;
 import io.waystation.wire.message.MessageWriter;
 import io.waystation.wire.message.PropertyName;
@@ -36,6 +37,11 @@ public final class ClientCompatibility {
     public static boolean isOwnClient(RemotingCommand request) {
         return request.serialization() == Serialization.BINARY
                 && request.version() == RemotingCommand.VERSION;
+    }
+
+    /** Returns whether a pull or commit is marked as that of our client's consumer. */
+    public static boolean isOwnConsumer(RemotingCommand request) {
+        return request.has(WaystationRequestCode.CONSUMER_FIELD);
     }
 
     /** Reports a temporary failure in a form that makes the client try again. */

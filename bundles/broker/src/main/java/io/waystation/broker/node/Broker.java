@@ -337,6 +337,7 @@ public final class Broker implements AutoCloseable {
         @Override
         public void onMaster(Term term) {
             services.sessions().resets().inherit(engine, clock);
+            services.sessions().redelivery().clear();
             LOG.info("Master of group {} in term {}", options.group(), term);
             if (home != null) {
                 services.elected();
@@ -362,6 +363,7 @@ public final class Broker implements AutoCloseable {
             LOG.info("No longer master of group {}", options.group());
             routes.notMaster();
             services.sessions().resets().clear();
+            services.sessions().redelivery().clear();
             jmsHome.stop();
             jms.stop();
         }

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * A copy of another replica's store that is to take the place of this one's. It grows in {@code
  * incoming/data} beside the store; once {@code incoming/whole} is there, {@link #settle} moves the
  * old store out, but not its quarantined tails, and the new one in. The old store is {@linkplain
- * RetainedStores retained} unless it is redundant. A crash at any step leaves the old store, or what
- * the next {@code settle} ends. For one thread.
+ * RetainedStores retained} unless it is redundant. A crash at any step leaves the old store, or
+ * what the next {@code settle} ends. For one thread.
  */
 final class IncomingStore {
     private static final String NAME = "incoming";

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 /**
  * The stores in a node's quarantine. Each is a directory {@code GROUP.CAUSE-NUMBER} beside the
  * stores in use, so retaining one is a single rename that needs no disk space. A join leaves {@code
- * GROUP.left}, and a reseed by an earlier release {@code GROUP.dr/replaced-ID}; both are listed too.
+ * GROUP.left}, and a reseed by an earlier release {@code GROUP.dr/replaced-ID}; both are listed
+ * too.
  *
  * <p>Thread-safe if the calls that retain stores of one group do not overlap. Methods block on the
  * disk and throw {@link WaystationException} if it fails.

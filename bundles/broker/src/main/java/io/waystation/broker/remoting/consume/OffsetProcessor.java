@@ -54,6 +54,8 @@ public final class OffsetProcessor {
         if (reset != null) {
             reset.queried(channel);
         }
+        sessions.redelivery()
+                .queried(channel, header.consumerGroup(), topic.queue(header.queueId()));
         long offset = context.view().offset(header.consumerGroup(), topic.queue(header.queueId()));
         if (offset >= 0) {
             channel.respond(request.response(ResponseCode.SUCCESS).add(OFFSET, offset));
@@ -119,6 +121,16 @@ public final class OffsetProcessor {
                     "the offset must not be negative, and the consumer group name must be valid");
         }
         long queue = topic.queue(header.queueId());
+        if (!sessions.redelivery()
+                .admits(channel, request, header.consumerGroup(), queue, header.commitOffset())) {
+            ClientCompatibility.fail(
+                    channel,
+                    request,
+                    ResponseCode.SYSTEM_ERROR,
+                    "the offset skips messages that must be delivered again after a loss of data;"
+                            + " consume them, or reset the group's offsets");
+            return;
+        }
         if (!sessions.mayCommit(
                 channel, request, header.consumerGroup(), queue, header.commitOffset())) {
             channel.respond(request.response(ResponseCode.SUCCESS));

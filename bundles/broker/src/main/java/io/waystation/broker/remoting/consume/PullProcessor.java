@@ -77,6 +77,13 @@ public final class PullProcessor {
         PullRequestHeader header = PullRequestHeader.decode(request);
         TopicSettings topic = checked(header);
         MessageFilter filter = filter(channel, header);
+        sessions.redelivery()
+                .pulls(
+                        channel,
+                        header.consumerGroup(),
+                        topic.queue(header.queueId()),
+                        header.queueOffset(),
+                        header.commitsOffset() || ClientCompatibility.isOwnConsumer(request));
         if (header.commitsOffset() && header.commitOffset() >= 0) {
             commitOffset(channel, request, topic, header);
         }
@@ -144,6 +151,7 @@ public final class PullProcessor {
         boolean isPuller =
                 reset != null
                         && ClientCompatibility.isOwnClient(pull.request())
+                        && !ClientCompatibility.isOwnConsumer(pull.request())
                         && sessions.consumers(group) == null;
         return isPuller ? null : reset;
     }
@@ -334,6 +342,8 @@ public final class PullProcessor {
     private void respondFound(Pull pull, long from, long max) {
         Found found = find(pull, from, max);
         long next = found.read.nextOffset();
+        sessions.redelivery()
+                .delivered(pull.header().consumerGroup(), pull.queueName(), from, next);
         if (found.read.count() > 0) {
             String topic = pull.header().topic();
             Traffic traffic = context.traffic();

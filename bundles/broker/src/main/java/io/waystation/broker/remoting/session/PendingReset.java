@@ -91,6 +91,10 @@ public final class PendingReset {
         isOver = true;
     }
 
+    synchronized boolean isOver() {
+        return isOver;
+    }
+
     /** Returns whether a consumer has yet to be informed. */
     public synchronized boolean concerns(RemotingChannel channel) {
         return isCommitted

@@ -64,6 +64,7 @@ public final class Sessions {
 
     private final PendingOffsetResets resets = new PendingOffsetResets();
     private final AddedQueues addedQueues;
+    private final RedeliveryGuard redelivery;
     private final ReturningMembers returning = new ReturningMembers();
     private final ZoneRule zones;
     private volatile ZoneRule.Situation situation;
@@ -77,6 +78,7 @@ public final class Sessions {
         this.zones = zones;
         situation = zones.now();
         addedQueues = new AddedQueues(engine, this, clock);
+        redelivery = new RedeliveryGuard(engine, this, clock);
     }
 
     /** Takes a heartbeat; on the connection's I/O thread. */
@@ -365,6 +367,7 @@ public final class Sessions {
         ConsumerSession session = consumers.get(group);
         PendingReset reset = resets.find(group, queue);
         return (reset == null || !reset.isStale(channel, offset))
+                && !redelivery.skipsMessages(group, queue, offset)
                 && (session == null
                         || (serves(channel, request, group)
                                 && session.keptOut().mayCommit(channel, queue, offset)));
@@ -403,6 +406,10 @@ public final class Sessions {
 
     public PendingOffsetResets resets() {
         return resets;
+    }
+
+    public RedeliveryGuard redelivery() {
+        return redelivery;
     }
 
     public AddedQueues addedQueues() {

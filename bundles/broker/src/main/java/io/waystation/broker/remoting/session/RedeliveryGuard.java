@@ -1,0 +1,205 @@
+package io.waystation.broker.remoting.session;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.store.QueueIndex;
+import io.waystation.spi.store.QueueIndex.Hole;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.net.RemotingChannel;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Makes running consumers read again what they consumed in a part of the log that was lost.
+ *
+ * <p>A consumer that fails a message sends it back and moves its offset on. If a site failover, an
+ * unclean election or a restore loses the retry, that offset would skip the message forever. Each of
+ * these events leaves an offset gap. So while a group's stored offset is before a gap, the master
+ * accepts a later one only as far as it has delivered the messages itself, and redirects a consumer
+ * that pulls further on. Nothing is stored: the next master derives the same from offset and gap.
+ *
+ * <p>Thread-safe. The first use of a queue with a gap can read the disk.
+ */
+public final class RedeliveryGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(RedeliveryGuard.class);
+    private static final int QUEUES_MAX = 100_000;
+
+    private final GroupEngine engine;
+    private final Sessions sessions;
+    private final NodeClock clock;
+    private final Map<Key, Backlog> backlogs = new ConcurrentHashMap<>();
+    private final AtomicBoolean hasOverflowed = new AtomicBoolean();
+
+    private record Key(String group, long queue) {}
+
+    /**
+     * The messages of one group and queue before the queue's last gap.
+     *
+     * @param delivered the offset up to which this master has delivered them without a break
+     */
+    private record Backlog(Hole gap, AtomicLong delivered) {
+        void release() {
+            delivered.set(Long.MAX_VALUE);
+        }
+    }
+
+    RedeliveryGuard(GroupEngine engine, Sessions sessions, NodeClock clock) {
+        this.engine = engine;
+        this.sessions = sessions;
+        this.clock = clock;
+    }
+
+    /** Forgets all progress. Call it when mastership begins or ends. */
+    public void clear() {
+        backlogs.clear();
+        hasOverflowed.set(false);
+    }
+
+    /** Returns whether a commit would skip messages that have to be delivered again. */
+    boolean skipsMessages(String group, long queue, long offset) {
+        Backlog backlog = backlog(group, queue);
+        return backlog != null && isBeyond(backlog, group, queue, offset);
+    }
+
+    /**
+     * Returns false for a commit that skips such messages, if its sender has to be told. A member is
+     * redirected instead. Our client's Puller, which the console also uses, sets any offset.
+     */
+    public boolean admits(
+            RemotingChannel channel,
+            RemotingCommand request,
+            String group,
+            long queue,
+            long offset) {
+        Backlog backlog = backlog(group, queue);
+        if (backlog == null
+                || !isBeyond(backlog, group, queue, offset)
+                || sessions.member(channel, group) != null) {
+            return true;
+        }
+        boolean isPuller =
+                ClientCompatibility.isOwnClient(request)
+                        && !ClientCompatibility.isOwnConsumer(request);
+        if (isPuller) {
+            backlog.release();
+        }
+        return isPuller;
+    }
+
+    /**
+     * Begins a redirect to the stored offset if a pull skips such messages.
+     *
+     * @param isFromPush whether the request itself shows that a push consumer sent it
+     */
+    public void pulls(
+            RemotingChannel channel, String group, long queue, long from, boolean isFromPush) {
+        Backlog backlog = backlog(group, queue);
+        if (backlog == null || !isBeyond(backlog, group, queue, from)) {
+            return;
+        }
+        ConsumerSession session = sessions.consumers(group);
+        boolean isMember = session != null && sessions.member(channel, group) != null;
+        boolean isPush = isFromPush || (isMember && session != null && session.isPush());
+        if (session != null && session.isBroadcasting()) {
+            backlog.release();
+        } else if (isPush || (isMember && engine.view().offset(group, queue) >= 0)) {
+            redirect(group, queue, start(group, queue));
+        } else if (session == null || isMember) {
+            // The application chooses its offsets.
+            backlog.release();
+        }
+    }
+
+    /** Records that a pull was answered with the messages of a range of offsets. */
+    public void delivered(String group, long queue, long from, long next) {
+        Backlog backlog = backlogs.isEmpty() ? null : backlogs.get(new Key(group, queue));
+        if (backlog != null && from <= position(backlog, group, queue)) {
+            backlog.delivered.accumulateAndGet(next, Math::max);
+        }
+    }
+
+    /** Records an offset query. A member that finds no offset starts where it is configured to. */
+    public void queried(RemotingChannel channel, String group, long queue) {
+        Backlog backlog = engine.view().offset(group, queue) < 0 ? backlog(group, queue) : null;
+        if (backlog != null && sessions.member(channel, group) != null) {
+            backlog.release();
+        }
+    }
+
+    private void redirect(String group, long queue, long offset) {
+        PendingReset pending = sessions.resets().find(group, queue);
+        if (pending == null || pending.isOver()) {
+            LOG.info(
+                    "Consumer group {} is ahead of its stored offset {} after a loss of data; its"
+                            + " messages are delivered again from there",
+                    group,
+                    offset);
+            sessions.resets().put(group, queue, PendingReset.inherited(offset, clock));
+        }
+    }
+
+    private boolean isBeyond(Backlog backlog, String group, long queue, long offset) {
+        long position = position(backlog, group, queue);
+        // Without a stored offset, one behind the gap is that of a group that started there.
+        return position < backlog.gap.start()
+                && offset > position
+                && (offset < backlog.gap.end() || engine.view().offset(group, queue) >= 0)
+                && offset > skipGap(queue, position);
+    }
+
+    private long skipGap(long queue, long offset) {
+        Hole gap = engine.view().queue(queue).holeFrom(offset);
+        return gap != null && gap.start() <= offset ? gap.end() : offset;
+    }
+
+    private long position(Backlog backlog, String group, long queue) {
+        long delivered = backlog.delivered.get();
+        return delivered >= backlog.gap.start()
+                ? delivered
+                : Math.max(delivered, start(group, queue));
+    }
+
+    private long start(String group, long queue) {
+        return Math.max(engine.view().offset(group, queue), engine.view().queue(queue).minOffset());
+    }
+
+    /** Returns null if the group's stored offset is behind all gaps, or this is not the master. */
+    private @Nullable Backlog backlog(String group, long queue) {
+        if (!engine.isMaster()) {
+            return null;
+        }
+        Backlog known = backlogs.isEmpty() ? null : backlogs.get(new Key(group, queue));
+        if (known != null) {
+            return known;
+        }
+        QueueIndex index = engine.view().queue(queue);
+        Hole last = null;
+        for (Hole gap = index.holeFrom(Math.max(0, engine.view().offset(group, queue)));
+                gap != null;
+                gap = index.holeFrom(gap.end())) {
+            last = gap;
+        }
+        return last == null ? null : track(new Key(group, queue), last);
+    }
+
+    private @Nullable Backlog track(Key key, Hole gap) {
+        if (backlogs.size() < QUEUES_MAX) {
+            return backlogs.computeIfAbsent(key, _ -> new Backlog(gap, new AtomicLong()));
+        }
+        if (!hasOverflowed.getAndSet(true)) {
+            LOG.warn(
+                    "More than {} consumer offsets are before an offset gap; running consumers of"
+                            + " further queues are not made to read again",
+                    QUEUES_MAX);
+        }
+        return null;
+    }
+}

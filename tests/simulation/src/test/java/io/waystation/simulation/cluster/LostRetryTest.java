@@ -1,0 +1,168 @@
+package io.waystation.simulation.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Consumer;
+import io.waystation.client.ConsumerOptions;
+import io.waystation.client.Puller;
+import io.waystation.client.StartFrom;
+import io.waystation.client.Waystation;
+import io.waystation.replication.masterslave.AsyncStrategy;
+import io.waystation.spi.NodeId;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
+import io.waystation.wire.body.MessageQueue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** A message whose retry is lost in a failover is delivered again. */
+class LostRetryTest {
+    private static final String TOPIC = TwoSites.TOPIC;
+    private static final MessageQueue QUEUE = new MessageQueue(TOPIC, "g1", 0);
+    private static final int COMMIT_AND_SUBSCRIPTION = 0x5;
+
+    @TempDir Path directory;
+
+    @Test
+    void aRunningConsumerReadsAgainAfterASiteFailover() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
+            sites.start();
+            Map<Long, String> sent = sites.a.send("mirrored", 20);
+            sites.awaitMirrored();
+            sites.b.stopLinks();
+            AtomicBoolean fails = new AtomicBoolean(true);
+            Set<String> consumed = ConcurrentHashMap.newKeySet();
+            try (Waystation client =
+                            connect(
+                                    sites.a.nameServer.endpoint()
+                                            + ";"
+                                            + sites.b.nameServer.endpoint());
+                    Consumer _ =
+                            client.consumer(
+                                    ConsumerOptions.group("C")
+                                            .subscribe(TOPIC)
+                                            .startFrom(StartFrom.earliest())
+                                            .maxAttempts(1_000)
+                                            .commitMs(100),
+                                    message -> {
+                                        if (fails.get()) {
+                                            throw new IllegalStateException("not yet");
+                                        }
+                                        if (message.attempt() == 1) {
+                                            consumed.add(message.text());
+                                        }
+                                    })) {
+                Puller offsets = client.puller("C");
+                sites.await("the commit at a", () -> offsets.committed(QUEUE).orElse(0) == 20);
+                sites.a.stop();
+                sites.a.nameServer.close();
+                fails.set(false);
+                sites.b.startLinks();
+                sites.b.link().failover(LinkedSite.GROUP, "b");
+
+                sites.await("the redelivery", () -> consumed.containsAll(sent.values()));
+                sites.await("the commit at b", () -> offsets.committed(QUEUE).orElse(0) >= 20);
+            }
+        }
+    }
+
+    /** The requests are those of RocketMQ's push consumer before its first heartbeat. */
+    @Test
+    @Tag("full")
+    void anUncleanElectionAndALaterMasterRefuseTheOffsetUntilTheRedelivery() throws Exception {
+        NodeId n1 = ThreeBrokers.NODES.get(0);
+        NodeId n2 = ThreeBrokers.NODES.get(1);
+        NodeId n3 = ThreeBrokers.NODES.get(2);
+        try (ThreeBrokers brokers = GroupOperator.startBrokers(directory);
+                Waystation tools = connect(brokers.nameServer.endpoint())) {
+            GroupOperator operator = new GroupOperator(brokers);
+            operator.changeStrategy("async");
+            operator.send(TOPIC, "m", 20);
+            tools.puller("C").commit(QUEUE, 5);
+            brokers.awaitEqual();
+            operator.handOver(n1);
+            brokers.kill(n2);
+            brokers.kill(n3);
+            operator.send(TOPIC, "lost", 1);
+            brokers.kill(n1);
+            brokers.start(n2);
+            brokers.start(n3);
+            operator.electUnclean(n2);
+
+            for (NodeId master : List.of(n2, n3)) {
+                operator.handOver(master);
+                try (RawClient consumer = new RawClient(brokers.broker(master).endpoint())) {
+                    assertEquals(ResponseCode.SYSTEM_ERROR, consumer.code(commit(21)));
+                    assertEquals(ResponseCode.PULL_OFFSET_MOVED, consumer.code(pull(21, 21)));
+                    assertEquals(ResponseCode.SUCCESS, consumer.code(pull(5, 5)));
+                    assertEquals(ResponseCode.SYSTEM_ERROR, consumer.code(commit(20)));
+                }
+            }
+            try (RawClient consumer = new RawClient(brokers.broker(n3).endpoint())) {
+                assertEquals(5, tools.puller("C").committed(QUEUE).orElseThrow());
+                assertEquals(ResponseCode.SUCCESS, consumer.code(commit(15)));
+                assertEquals(ResponseCode.SUCCESS, consumer.code(pull(15, 15)));
+                assertEquals(ResponseCode.SUCCESS, consumer.code(commit(20)));
+                assertEquals(20, tools.puller("C").committed(QUEUE).orElseThrow());
+            }
+            // An operator may skip the backlog.
+            tools.puller("D").commit(QUEUE, 20);
+            assertEquals(20, tools.puller("D").committed(QUEUE).orElseThrow());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void asyncAcknowledgesARetryOnlyOnceItIsCommitted() throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, AsyncStrategy::new)) {
+            NodeId master = brokers.awaitSettled();
+            try (RawClient client = new RawClient(brokers.broker(master).endpoint())) {
+                assertEquals(ResponseCode.SUCCESS, client.send("%RETRY%C", "first").code());
+                brokers.awaitEqual();
+                brokers.cut(master);
+                assertEquals(ResponseCode.SUCCESS, client.send(TOPIC, "ordinary").code());
+                brokers.endLease(master, 1_000);
+                assertNotEquals(ResponseCode.SUCCESS, client.send("%RETRY%C", "second").code());
+            }
+        }
+    }
+
+    private static Waystation connect(String nameServers) {
+        return Waystation.connect(ClientOptions.of(nameServers).routeRefreshMs(200));
+    }
+
+    private static RemotingCommand commit(long offset) {
+        return onQueue(RequestCode.UPDATE_CONSUMER_OFFSET).add("commitOffset", offset);
+    }
+
+    private static RemotingCommand pull(long from, long committed) {
+        return onQueue(RequestCode.PULL_MESSAGE)
+                .add("queueOffset", from)
+                .add("maxMsgNums", 10)
+                .add("sysFlag", COMMIT_AND_SUBSCRIPTION)
+                .add("commitOffset", committed)
+                .add("suspendTimeoutMillis", 0)
+                .add("subscription", "*")
+                .add("subVersion", 0)
+                .add("expressionType", "TAG");
+    }
+
+    private static RemotingCommand onQueue(int code) {
+        return RemotingCommand.request(code)
+                .add("consumerGroup", "C")
+                .add("topic", TOPIC)
+                .add("queueId", 0);
+    }
+}
