@@ -40,6 +40,9 @@ public final class AccessGate implements RequestHandler {
                 accessKey == null
                         ? "the request has no access key"
                         : refusal(rules, accessKey, request);
+        if (!refusal.isEmpty()) {
+            refusal = access.lockout().orElse(refusal);
+        }
         if (request.code() == RequestCode.HEART_BEAT) {
             clients.heard(
                     HeartbeatData.decode(request.bodyBytes()).clientId(),

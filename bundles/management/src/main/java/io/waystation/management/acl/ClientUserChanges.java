@@ -32,8 +32,7 @@ final class ClientUserChanges {
     }
 
     /** The nodes have keys of their own before anybody could need them. */
-    private static Map<String, String> withNode(
-            Map<String, String> seen, Map<String, String> changes) {
+    static Map<String, String> withNode(Map<String, String> seen, Map<String, String> changes) {
         if (StoredClientUsers.find(seen, StoredClientUsers.NODE).isPresent()) {
             return changes;
         }

@@ -148,7 +148,7 @@ public final class Management {
         sessions = new SessionRegistry(clock);
         gate = new ActionGuard(shared.audit(), accounts, sessions, clock);
         access.clientAudit().attach(shared.audit());
-        access.follow(shared.keyValues()::now);
+        access.follow(shared.keyValues());
         cluster =
                 new Cluster(
                         () -> nameServers(settings, topology.current(), context),

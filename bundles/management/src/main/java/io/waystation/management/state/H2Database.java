@@ -1,11 +1,15 @@
 package io.waystation.management.state;
 
+import io.waystation.controller.schema.DatabaseDamage;
 import io.waystation.controller.schema.Schema;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.file.DurableFiles;
 
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,14 +23,18 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** A database of this node alone, in one file. Any thread. */
 public final class H2Database implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(H2Database.class);
+    private static final int DAMAGED_FILES_MAX = 10;
     private static final int CONNECTIONS_MAX = 4;
 
     private static final long LOCK_MS_MAX = TimeUnit.SECONDS.toMillis(60);
 
+    private final Path folder;
     private final JdbcDataSource source;
     private final JdbcConnectionPool pool;
     private volatile boolean isClosed;
@@ -50,13 +58,15 @@ public final class H2Database implements AutoCloseable {
         void in(Connection connection) throws SQLException;
     }
 
-    private H2Database(JdbcDataSource source, JdbcConnectionPool pool) {
+    private H2Database(Path folder, JdbcDataSource source, JdbcConnectionPool pool) {
+        this.folder = folder;
         this.source = source;
         this.pool = pool;
     }
 
     /**
-     * Opens the database, or makes it, in a folder that only the node's user can enter.
+     * Opens the database, or makes it, in a folder that only the node's user can enter. A damaged
+     * file is renamed and replaced by an empty database, so that it does not stop the node.
      *
      * @param writeDelayMs how long a commit may be in memory alone; 0: it is in the file when it
      *     returns
@@ -65,6 +75,47 @@ public final class H2Database implements AutoCloseable {
      */
     public static H2Database open(Path folder, Schema schema, long writeDelayMs) {
         makeFolder(folder);
+        try {
+            try {
+                return openFile(folder, schema, writeDelayMs);
+            } catch (SQLException e) {
+                if (!DatabaseDamage.isCauseOf(e)) {
+                    throw e;
+                }
+                setAside(folder.resolve(schema.name() + ".mv.db"), e);
+                return openFile(folder, schema, writeDelayMs);
+            }
+        } catch (SQLException e) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "The database in " + folder + " cannot be opened: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    private static void setAside(Path file, SQLException damage) throws SQLException {
+        Path kept =
+                IntStream.rangeClosed(1, DAMAGED_FILES_MAX)
+                        .mapToObj(n -> file.resolveSibling(file.getFileName() + ".damaged-" + n))
+                        .filter(Files::notExists)
+                        .findFirst()
+                        .orElseThrow(() -> damage);
+        try {
+            DurableFiles.move(file, kept);
+        } catch (IOException e) {
+            damage.addSuppressed(e);
+            throw damage;
+        }
+        LOG.error(
+                "The database {} is damaged and is replaced by an empty one. The old file is kept"
+                    + " as {}. Check the disk. Cause: {}",
+                file,
+                kept,
+                damage.getMessage());
+    }
+
+    private static H2Database openFile(Path folder, Schema schema, long writeDelayMs)
+            throws SQLException {
         // It outlives readers that are interrupted; another may have to wait for a slow disk; the
         // node closes it itself.
         JdbcDataSource source = new JdbcDataSource();
@@ -83,12 +134,23 @@ public final class H2Database implements AutoCloseable {
             schema.migrate(connection);
         } catch (SQLException e) {
             pool.dispose();
-            throw new ManagementException(
-                    Reason.FAILED,
-                    "The database in " + folder + " cannot be opened: " + e.getMessage(),
-                    e);
+            throw e;
         }
-        return new H2Database(source, pool);
+        return new H2Database(folder, source, pool);
+    }
+
+    Path folder() {
+        return folder;
+    }
+
+    /** Writes all committed transactions to the device. */
+    void fsync() {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("checkpoint sync");
+        } catch (SQLException e) {
+            throw failed(e);
+        }
     }
 
     private static void makeFolder(Path folder) {
@@ -98,6 +160,7 @@ public final class H2Database implements AutoCloseable {
                         folder,
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rwx------")));
+                DurableFiles.fsync(folder.resolve(".."));
             }
         } catch (IOException e) {
             throw new ManagementException(Reason.FAILED, "Cannot create " + folder + ": " + e, e);

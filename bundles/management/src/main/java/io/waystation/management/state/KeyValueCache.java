@@ -9,6 +9,7 @@ import io.waystation.management.ManagementException.Reason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -24,6 +25,9 @@ import java.util.function.Function;
  * This node's copy of what the consoles of its cluster share: accounts and settings. The controller
  * has the original, which alone is changed; the copy is what a node goes by, also while no voter
  * leads. A node that is alone has nothing but its copy. Any thread.
+ *
+ * <p>A change is fsynced before it takes effect, to a {@link KeyValueFile} and then to H2. The
+ * previous release reads and writes only H2, so the higher revision applies at startup.
  */
 public final class KeyValueCache {
 
@@ -37,6 +41,7 @@ public final class KeyValueCache {
     private static final int TRIES_MAX = 50;
 
     private final H2Database database;
+    private final KeyValueFile file;
     private final Optional<Original> original;
     private final SecureRandom random = new SecureRandom();
     private final AtomicLong readings = new AtomicLong();
@@ -58,6 +63,7 @@ public final class KeyValueCache {
     public KeyValueCache(H2Database database, Optional<Original> original) {
         this.database = database;
         this.original = original;
+        file = new KeyValueFile(database.folder().resolve("key-values"));
         now = load();
     }
 
@@ -135,6 +141,14 @@ public final class KeyValueCache {
         }
     }
 
+    /**
+     * Puts back values that this copy has lost. In a cluster they last only if the controller has
+     * no values at all.
+     */
+    public synchronized void restoreLocally(Map<String, String> values) {
+        boolean unused = changeHere(now.revision(), values);
+    }
+
     private synchronized boolean changeHere(long seenRevision, Map<String, String> changes) {
         KeyValues.Result result =
                 now.apply(new ChangeKeyValues(random.nextLong(), seenRevision, changes));
@@ -150,9 +164,29 @@ public final class KeyValueCache {
         if (reading < kept || next.equals(now)) {
             return;
         }
+        writeFile(next);
         kept = reading;
-        database.transaction(connection -> write(connection, next));
         now = next;
+        writeRows(next);
+    }
+
+    private void writeFile(KeyValues next) {
+        try {
+            file.write(next);
+        } catch (IOException e) {
+            throw new ManagementException(
+                    Reason.FAILED, "Cannot write " + file.path() + ": " + e, e);
+        }
+    }
+
+    /** The change is already durable in the file, so a failure here does not undo it. */
+    private void writeRows(KeyValues next) {
+        try {
+            database.transaction(connection -> write(connection, next));
+            database.fsync();
+        } catch (ManagementException e) {
+            LOG.error("Failed to update the second copy of users and settings: {}", e.getMessage());
+        }
     }
 
     private static void write(Connection connection, KeyValues next) throws SQLException {
@@ -178,6 +212,42 @@ public final class KeyValueCache {
     }
 
     private KeyValues load() {
+        Optional<KeyValues> verified = readFile();
+        KeyValues rows;
+        try {
+            rows = readRows();
+        } catch (ManagementException e) {
+            LOG.error("Failed to read users and settings from H2: {}", e.getMessage());
+            return verified.orElseThrow(() -> e);
+        }
+        if (verified.isPresent() && verified.get().revision() >= rows.revision()) {
+            if (!verified.get().equals(rows)) {
+                LOG.warn("Users and settings in H2 are damaged or old; using {}", file.path());
+                writeRows(verified.get());
+            }
+            return verified.get();
+        }
+        try {
+            if (rows.revision() > 0) {
+                writeFile(rows);
+            }
+        } catch (ManagementException e) {
+            // A full disk must not prevent the start.
+            LOG.warn("{}", e.getMessage());
+        }
+        return rows;
+    }
+
+    private Optional<KeyValues> readFile() {
+        try {
+            return file.read();
+        } catch (IOException e) {
+            LOG.error("Failed to read {}; using the copy in H2: {}", file.path(), e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private KeyValues readRows() {
         Map<String, String> values = new TreeMap<>();
         database.each(
                 "select * from key_value",

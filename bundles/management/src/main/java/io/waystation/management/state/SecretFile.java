@@ -46,10 +46,14 @@ public final class SecretFile {
 
     /** Writes, in one step, what only the node's user can read. */
     public static void write(Path file, String text) {
+        write(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static void write(Path file, byte[] bytes) {
         try {
             DurableFiles.replace(
                     file,
-                    text,
+                    bytes,
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rw-------")));
         } catch (IOException e) {

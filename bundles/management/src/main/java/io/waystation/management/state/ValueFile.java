@@ -1,13 +1,19 @@
 package io.waystation.management.state;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.CRC32C;
 
-/** Values by key in a file that only the node's user can read: a line each, a tab between them. */
+/**
+ * Values by key in a file that only the node's user can read: a line each, a tab between them. The
+ * first line holds the checksum of the others. Earlier releases ignore that line and write none.
+ */
 public final class ValueFile {
+    private static final String CHECKSUM = "#crc32c\t";
 
     private ValueFile() {}
 
@@ -21,7 +27,7 @@ public final class ValueFile {
         if (!Files.exists(file)) {
             return values;
         }
-        for (String line : Files.readAllLines(file)) {
+        for (String line : verify(Files.readString(file)).lines().toList()) {
             int tab = line.indexOf('\t');
             if (tab < 0) {
                 throw new IOException("a line has no tab");
@@ -31,10 +37,28 @@ public final class ValueFile {
         return values;
     }
 
+    /** Returns the text without its checksum. */
+    private static String verify(String text) throws IOException {
+        if (!text.startsWith(CHECKSUM)) {
+            return text;
+        }
+        String content = text.substring(text.indexOf('\n') + 1);
+        if (!text.equals(withChecksum(content))) {
+            throw new IOException("the checksum does not match");
+        }
+        return content;
+    }
+
+    private static String withChecksum(String content) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(content.getBytes(StandardCharsets.UTF_8));
+        return CHECKSUM + Long.toHexString(checksum.getValue()) + "\n" + content;
+    }
+
     /** Replaces the file in one step. */
     public static void write(Path file, Map<String, String> values) {
         StringBuilder text = new StringBuilder();
         values.forEach((key, value) -> text.append(key).append('\t').append(value).append('\n'));
-        SecretFile.write(file, text.toString());
+        SecretFile.write(file, withChecksum(text.toString()));
     }
 }

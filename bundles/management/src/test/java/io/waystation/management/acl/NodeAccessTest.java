@@ -11,6 +11,7 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.wire.Credentials;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,9 +27,15 @@ import java.util.TreeMap;
 final class NodeAccessTest {
     private static final ClientUser SHOP = new ClientUser("shop", false, Map.of(), Map.of());
 
-    @TempDir Path data = Path.of("");
+    private Path data = Path.of("");
     private KeyValues shared = KeyValues.EMPTY;
     private boolean isLed = true;
+
+    @BeforeEach
+    void createHome(@TempDir Path home) throws IOException {
+        data = Files.createDirectory(home.resolve("data"));
+        Files.createDirectory(home.resolve("etc"));
+    }
 
     private NodeAccess node() {
         return new NodeAccess(data, false, this::read);

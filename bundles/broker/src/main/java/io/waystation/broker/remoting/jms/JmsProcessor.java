@@ -98,7 +98,8 @@ public final class JmsProcessor {
         String accessKey = Credentials.accessKeyOf(request);
         ClientRights user = accessKey == null ? null : rules.users().get(accessKey);
         if (user == null) {
-            throw JmsError.SECURITY.exception("The request is not signed by a client user");
+            throw JmsError.SECURITY.exception(
+                    access.lockout().orElse("The request is not signed by a client user"));
         }
         return new Caller(user);
     }

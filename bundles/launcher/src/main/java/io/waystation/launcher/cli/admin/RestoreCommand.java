@@ -13,6 +13,8 @@ import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.Restore;
 import io.waystation.launcher.node.StoredBackups;
+import io.waystation.spi.access.ClientAccess;
+import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.RestoredGroup;
 import io.waystation.store.lmdb.backup.Backup;
@@ -167,6 +169,9 @@ final class RestoreCommand implements Callable<Integer> {
                     points,
                     Objects.requireNonNullElse(offsetGap, restore.defaultOffsetGap()),
                     saved);
+            if (Boolean.FALSE.equals(withSettings)) {
+                DurableFiles.delete(restore.home().root().resolve(ClientAccess.MARKER));
+            }
             backups.forEach(backup -> System.err.println("Restored " + restore.target(backup)));
             if (restore.isClustered()) {
                 System.err.println(
@@ -194,6 +199,11 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private @Nullable BackupSettings savedSettings(Restore restore) {
+        if (Boolean.FALSE.equals(withSettings)) {
+            System.err.println(
+                    "Warning: users and settings are not restored. Unless this node has client"
+                        + " users of its own, access control is off and any client can connect");
+        }
         if (!Objects.requireNonNullElse(
                 withSettings, restore.isClustered() || restore.isNewNode())) {
             return null;
@@ -204,7 +214,11 @@ final class RestoreCommand implements Callable<Integer> {
             if (withSettings != null) {
                 throw new StartException(problem);
             }
-            System.err.println(problem + "; only the groups are restored");
+            System.err.println(
+                    "Warning: "
+                            + problem
+                            + "; only the groups are restored. Check 'waystation client-user"
+                            + " access-control' before clients connect");
             return null;
         }
         return saved;

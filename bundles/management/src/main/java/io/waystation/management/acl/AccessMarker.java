@@ -1,0 +1,49 @@
+package io.waystation.management.acl;
+
+import io.waystation.spi.file.DurableFiles;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * A file outside the data directory that exists while access control is on. Its directory may be
+ * read-only, so failures are only logged. Not thread-safe.
+ */
+record AccessMarker(Path file) {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessMarker.class);
+
+    boolean isSet() {
+        return Files.exists(file);
+    }
+
+    void set() {
+        try {
+            if (!isSet()) {
+                DurableFiles.replace(
+                        file,
+                        "# Written by Waystation. Access control is on: if the client users are"
+                            + " lost, this node refuses all clients.\n");
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "Failed to write {}. If the data directory is lost, this node starts without"
+                        + " access control: {}",
+                    file,
+                    e.toString());
+        }
+    }
+
+    void clear() {
+        try {
+            if (isSet()) {
+                DurableFiles.delete(file);
+            }
+        } catch (IOException e) {
+            LOG.warn("Failed to delete {}: {}", file, e.toString());
+        }
+    }
+}

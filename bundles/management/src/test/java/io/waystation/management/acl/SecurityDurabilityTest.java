@@ -1,0 +1,304 @@
+package io.waystation.management.acl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.management.service.ConsoleSynchronizer;
+import io.waystation.management.state.H2Database;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.spi.file.DurableFiles;
+
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.SQLException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Users, tokens and the access-control switch of a node after power failures and lost files. */
+final class SecurityDurabilityTest {
+    private static final String TOKEN = "token.1234";
+    private static final String DATABASE = "data/management/management.mv.db";
+    private static final String KEY_VALUES = "data/management/key-values";
+    private static final String COPY = "data/client-access";
+
+    @TempDir Path directory = Path.of("");
+    private Path home = Path.of("");
+
+    /** The parts of a standalone node, connected as in its management service. */
+    private static final class Node implements AutoCloseable {
+        final NodeAccess access;
+        final H2Database database;
+        final KeyValueCache store;
+
+        Node(Path home) {
+            access = accessOf(home);
+            database = ConsoleSynchronizer.openDatabase(home.resolve("data/management"));
+            store = new KeyValueCache(database, Optional.empty());
+            access.follow(store);
+        }
+
+        void change(UnaryOperator<Map<String, String>> work) {
+            store.change(now -> work.apply(now.values()));
+            access.refresh();
+        }
+
+        void tighten() {
+            change(seen -> ClientUserChanges.control(seen, true));
+            change(seen -> ClientUserChanges.remove(seen, "former"));
+            change(_ -> Map.of(TOKEN, ""));
+        }
+
+        void assertTight() {
+            assertTrue(access.rules().isOn(), "access control is on");
+            assertEquals(Set.of("shop", StoredClientUsers.NODE), access.rules().users().keySet());
+            assertTrue(StoredClientUsers.isOn(store.now().values()));
+            assertFalse(store.now().values().containsKey(TOKEN), "the token is back");
+            assertEquals(Optional.empty(), access.lockout());
+        }
+
+        @Override
+        public void close() {
+            access.close();
+            database.close();
+        }
+    }
+
+    private static NodeAccess accessOf(Path home) {
+        return new NodeAccess(home.resolve("data"), true, () -> KeyValues.EMPTY);
+    }
+
+    @BeforeEach
+    void createUsers() throws IOException {
+        home = directory.resolve("home");
+        Files.createDirectories(home.resolve("etc"));
+        Files.createDirectories(home.resolve("data"));
+        try (Node node = new Node(home)) {
+            node.change(_ -> Map.of(TOKEN, "a token", "account.ada", "hash-of-ada"));
+            node.change(seen -> ClientUserChanges.add(seen, user("shop"), "secret-of-the-shop"));
+            node.change(seen -> ClientUserChanges.add(seen, user("former"), "a-former-secret"));
+        }
+    }
+
+    private static ClientUser user(String name) {
+        return new ClientUser(name, false, Map.of(), Map.of());
+    }
+
+    @Test
+    void changesSurviveAPowerFailure() throws IOException {
+        Path image;
+        try (Node node = new Node(home)) {
+            image = imageAfterPowerFailure(node::tighten);
+        }
+
+        try (Node node = new Node(image)) {
+            node.assertTight();
+        }
+        // The previous release reads only H2.
+        Files.delete(image.resolve(KEY_VALUES));
+        try (Node node = new Node(image)) {
+            node.assertTight();
+        }
+    }
+
+    @Test
+    void theCopyOfAClusterNodeSurvivesAPowerFailure() throws IOException {
+        KeyValues revoked = new KeyValues(99, Map.of("account.ada", "new"), List.of());
+        KeyValueCache.Original controller =
+                new KeyValueCache.Original() {
+                    @Override
+                    public KeyValues read() {
+                        return revoked;
+                    }
+
+                    @Override
+                    public boolean change(long seenRevision, Map<String, String> changes) {
+                        return false;
+                    }
+                };
+        Path image;
+        try (H2Database database = open(home)) {
+            image =
+                    imageAfterPowerFailure(
+                            new KeyValueCache(database, Optional.of(controller))::refresh);
+        }
+
+        try (H2Database database = open(image)) {
+            assertEquals(revoked, new KeyValueCache(database, Optional.of(controller)).now());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        DATABASE + ",delete",
+        DATABASE + ",empty",
+        DATABASE + ",zero",
+        DATABASE + ",flip",
+        KEY_VALUES + ",delete",
+        KEY_VALUES + ",empty",
+        KEY_VALUES + ",flip",
+        COPY + ",delete",
+        COPY + ",empty",
+        COPY + ",flip"
+    })
+    void oneLostFileLosesNothing(String file, String damage) throws IOException {
+        KeyValues before = tighten();
+
+        damage(home.resolve(file), damage);
+
+        NodeAccess early = accessOf(home);
+        assertTrue(early.rules().isOn(), "before the management service has started");
+        assertEquals(file.equals(COPY), early.lockout().isPresent());
+        early.close();
+        try (Node node = new Node(home)) {
+            node.assertTight();
+            assertEquals(before.values(), node.store.now().values());
+        }
+    }
+
+    @Test
+    void aNewAdministratorDoesNotTurnAccessControlOff() throws IOException {
+        KeyValues unused = tighten();
+        deleteTree(home.resolve("data/management"));
+
+        try (Node node = new Node(home)) {
+            node.change(_ -> Map.of("account.new", "hash"));
+            node.assertTight();
+        }
+    }
+
+    @Test
+    void anEmptiedDataDirectoryRefusesClientsUntilAnOperatorDecides() throws IOException {
+        KeyValues unused = tighten();
+        deleteTree(home.resolve("data"));
+        Files.createDirectory(home.resolve("data"));
+
+        try (Node node = new Node(home)) {
+            node.change(_ -> Map.of("account.new", "hash"));
+            assertTrue(node.access.rules().isOn());
+            assertEquals(Set.of(StoredClientUsers.NODE), node.access.rules().users().keySet());
+            assertTrue(node.access.lockout().orElseThrow().contains("waystation backup restore"));
+        }
+        try (Node node = new Node(home)) {
+            assertTrue(node.access.lockout().isPresent());
+            node.change(seen -> ClientUserChanges.control(seen, false));
+        }
+        try (Node node = new Node(home)) {
+            assertFalse(node.access.rules().isOn());
+            assertEquals(Optional.empty(), node.access.lockout());
+        }
+    }
+
+    @Test
+    void acceptsWhatThePreviousReleaseChangedAfterADowngrade() throws IOException, SQLException {
+        KeyValues unused = tighten();
+        try (H2Database database = open(home)) {
+            assertTrue(database.update("delete from key_value where name = 'access-control'"));
+            assertTrue(database.update("update key_value_revision set revision = revision + 1"));
+        }
+        Files.write(
+                home.resolve(COPY),
+                Files.readAllLines(home.resolve(COPY)).stream()
+                        .filter(line -> line.startsWith("client-user."))
+                        .toList());
+
+        try (Node node = new Node(home)) {
+            assertFalse(node.access.rules().isOn());
+            assertFalse(StoredClientUsers.isOn(node.store.now().values()));
+        }
+    }
+
+    private KeyValues tighten() {
+        try (Node node = new Node(home)) {
+            node.tighten();
+            return node.store.now();
+        }
+    }
+
+    private static H2Database open(Path home) {
+        return ConsoleSynchronizer.openDatabase(home.resolve("data/management"));
+    }
+
+    private static void damage(Path file, String kind) throws IOException {
+        switch (kind) {
+            case "delete" -> Files.delete(file);
+            case "empty" -> Files.write(file, new byte[0]);
+            case "zero" -> Files.write(file, new byte[(int) Files.size(file)]);
+            default -> {
+                String intact = Files.readString(file, StandardCharsets.ISO_8859_1);
+                String flipped = intact.replace("secret-of-the-shop", "secret-of-the-shoq");
+                assertNotEquals(intact, flipped);
+                Files.writeString(file, flipped, StandardCharsets.ISO_8859_1);
+            }
+        }
+    }
+
+    /** Returns a copy of the home in which every file that the work did not fsync is unchanged. */
+    private Path imageAfterPowerFailure(Runnable work) throws IOException {
+        Path image = directory.resolve("image");
+        for (Path file : files()) {
+            copy(file, image);
+        }
+        Path events = directory.resolve("events.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            work.run();
+            recording.dump(events);
+        }
+        List<String> fsynced =
+                RecordingFile.readAllEvents(events).stream()
+                        .sorted(Comparator.comparing(RecordedEvent::getStartTime))
+                        .map(event -> event.getString("path"))
+                        .toList();
+        for (Path file : files()) {
+            int written = fsynced.lastIndexOf(DurableFiles.temporary(file).toString());
+            boolean isRenamed =
+                    written >= 0 && fsynced.lastIndexOf(String.valueOf(file.getParent())) > written;
+            if (isRenamed || fsynced.contains(file.toString())) {
+                copy(file, image);
+            }
+        }
+        return image;
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> all = Files.walk(home)) {
+            return all.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    private void copy(Path file, Path image) throws IOException {
+        Path target = image.resolve(home.relativize(file));
+        Files.createDirectories(target.getParent());
+        Files.copy(file, target, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private static void deleteTree(Path tree) throws IOException {
+        try (Stream<Path> all = Files.walk(tree)) {
+            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+    }
+}
