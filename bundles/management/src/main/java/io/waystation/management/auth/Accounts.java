@@ -42,7 +42,7 @@ public final class Accounts {
         this.store = store;
         this.passwords = passwords;
         this.clock = clock;
-        nobodysHash = passwords.hash("of nobody at all");
+        nobodysHash = passwords.decoyHash();
     }
 
     public boolean isEmpty() {

@@ -49,13 +49,20 @@ public final class Passwords {
         }
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
+        return format(salt, derive(password, salt, rounds));
+    }
+
+    /** Returns a hash that no known password matches, and that is as slow to check as any other. */
+    String decoyHash() {
+        byte[] hash = new byte[HASH_BITS / Byte.SIZE];
+        random.nextBytes(hash);
+        return format(new byte[SALT_BYTES], hash);
+    }
+
+    private String format(byte[] salt, byte[] hash) {
         HexFormat hex = HexFormat.of();
         return String.join(
-                "$",
-                KIND,
-                Integer.toString(rounds),
-                hex.formatHex(salt),
-                hex.formatHex(derive(password, salt, rounds)));
+                "$", KIND, Integer.toString(rounds), hex.formatHex(salt), hex.formatHex(hash));
     }
 
     /** Whether it is the password of that hash; takes as long for a wrong one as for the right. */
