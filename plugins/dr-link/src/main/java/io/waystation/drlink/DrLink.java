@@ -1,5 +1,6 @@
 package io.waystation.drlink;
 
+import io.waystation.drlink.lease.GroupLogIds;
 import io.waystation.drlink.lease.SiteVoter;
 import io.waystation.drlink.lease.VoteFiles;
 import io.waystation.drlink.net.LinkKeys;
@@ -15,13 +16,13 @@ import io.waystation.spi.site.SiteGroups;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The link on one node; runs from construction until it is closed. Thread-safe. */
 public final class DrLink implements DisasterRecovery, AutoCloseable {
     private static final long SCAN_INTERVAL_MS = 200;
     private static final long SETTINGS_INTERVAL_MS = 2_000;
+    private static final long WRITABLE_TIMEOUT_MS = 15_000;
 
     private final LinkOptions options;
     private final SiteGroups groups;
@@ -53,7 +54,13 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
                 new LinkServer(
                         options.bind(),
                         keys,
-                        new LinkRequests(options, host, voter, links)::handle);
+                        new LinkRequests(
+                                        options,
+                                        host,
+                                        voter,
+                                        new GroupLogIds(options.votes()),
+                                        links)
+                                ::handle);
         if (!options.site().equals(LinkOptions.WITNESS)) {
             scan();
             scanner.repeat("dr-groups", SCAN_INTERVAL_MS, this::scan);
@@ -105,8 +112,9 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
 
     @Override
     public DisasterRecovery.Transition switchover(GroupName group, String site) {
-        return alreadyPrimary(master(group, site))
-                .orElseGet(() -> handingOver(group, site).remote().switchover(group));
+        return master(group, site).isPrimary()
+                ? scanner.retry(WRITABLE_TIMEOUT_MS, () -> unchanged(master(group, site)))
+                : handingOver(group, site).remote().switchover(group);
     }
 
     private Sighting handingOver(GroupName group, String toSite) {
@@ -124,14 +132,34 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     }
 
     @Override
+    public DisasterRecovery.FailoverPreview previewFailover(GroupName group, String site) {
+        options.requireSite(site);
+        return new FailoverPreviews(options, topology).of(group, site);
+    }
+
+    @Override
     public DisasterRecovery.Transition failover(GroupName group, String site) {
         Sighting target = master(group, site);
-        return alreadyPrimary(target).orElseGet(() -> target.remote().failover(group));
+        return target.isPrimary() && target.isWritable()
+                ? unchanged(target)
+                : target.remote().failover(group);
     }
 
     @Override
     public void reseed(GroupName group, String site) {
-        master(group, site).remote().reseed(group);
+        Sighting target = master(group, site);
+        Sighting source = topology.requireMaster(options.otherThan(site), group);
+        if (!target.isPrimary() && !source.isWritable()) {
+            boolean isPromoted = source.remote().failover(group).changed();
+            if (isPromoted
+                    && target.status().epoch().isLinked()
+                    && master(group, source.node().site()).status().epoch().logId()
+                            == target.status().epoch().logId()) {
+                // The target follows a later epoch of its own log without an order.
+                return;
+            }
+        }
+        target.remote().reseed(group);
     }
 
     private Sighting master(GroupName group, String site) {
@@ -140,18 +168,25 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
         return topology.requireMaster(site, group);
     }
 
-    private static Optional<DisasterRecovery.Transition> alreadyPrimary(Sighting target) {
+    /** Fails with {@code RETRY} unless the target accepts writes. */
+    private static DisasterRecovery.Transition unchanged(Sighting target) {
+        if (!target.isWritable()) {
+            throw new WaystationException(
+                    WaystationException.Category.RETRY,
+                    "Group %s does not accept writes at site %s: %s. See 'waystation dr status'"
+                            .formatted(
+                                    target.group().name(),
+                                    target.node().site(),
+                                    target.status().obstacle()));
+        }
         SiteEpoch epoch = target.status().epoch();
-        return target.isPrimary()
-                ? Optional.of(
-                        new DisasterRecovery.Transition(
-                                target.group().name(),
-                                epoch.primary(),
-                                epoch.number(),
-                                false,
-                                epoch.forkPosition(),
-                                Map.of()))
-                : Optional.empty();
+        return new DisasterRecovery.Transition(
+                target.group().name(),
+                epoch.primary(),
+                epoch.number(),
+                false,
+                epoch.forkPosition(),
+                Map.of());
     }
 
     @Override

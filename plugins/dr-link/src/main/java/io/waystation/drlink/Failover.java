@@ -1,70 +1,177 @@
 package io.waystation.drlink;
 
 import io.waystation.drlink.lease.Ballot;
+import io.waystation.drlink.lease.SiteQuorum;
 import io.waystation.drlink.lease.Vote;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteAuthority;
 import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Promotes a mirror without the primary's consent; runs on the mirror's master. */
-record Failover(LinkContext context) {
-
+/** Promotes a site without the other's consent; runs on that site's master. Thread-safe. */
+final class Failover {
     /** Longer than a lease. */
     private static final long TIMEOUT_MS = 20_000;
 
-    /** Promotes on an operator's order, whatever is lost. */
+    private final LinkContext context;
+    private final PrimaryWatch primary;
+    private final Seeding seeding;
+    private final NewGroups newGroups;
+
+    /**
+     * The number that an earlier attempt of this order chose, and may have asked the voters for.
+     */
+    private volatile int chosenEpoch;
+
+    Failover(LinkContext context, PrimaryWatch primary, Seeding seeding, NewGroups newGroups) {
+        this.context = context;
+        this.primary = primary;
+        this.seeding = seeding;
+        this.newGroups = newGroups;
+    }
+
+    /** Promotes on an operator's order, whatever is lost, and returns once writes are accepted. */
     DisasterRecovery.Transition run() {
         context.topology().refresh();
         SiteStatus own = context.status();
-        String site = context.options().site();
+        if (!own.obstacle().isEmpty()) {
+            requirePromotable(own);
+        }
+        chosenEpoch = 0;
+        SiteEpoch epoch = context.workers().retry(TIMEOUT_MS, () -> advance(own.epoch()));
+        return new DisasterRecovery.Transition(
+                context.name(),
+                context.options().site(),
+                epoch.number(),
+                !epoch.equals(own.epoch()),
+                epoch.forkPosition(),
+                Map.of());
+    }
+
+    private void requirePromotable(SiteStatus own) {
+        long end = own.committed().position();
+        // The only record of a mirror that is seeded for the first time is its stale mark.
+        boolean isEmpty =
+                end == 0
+                        || (own.role() == SiteRole.STALE
+                                && context.group().source().pointAtOrBefore(end - 1).isEmpty());
         Check.input(
-                (own.role() == SiteRole.MIRROR || own.role() == SiteRole.PRIMARY)
-                        && own.epoch().isLinked(),
-                "Site %s has no usable copy of group %s; see 'waystation dr status'",
-                site,
-                context.name());
+                !isEmpty
+                        || (end == 0
+                                && context.peer().isEmpty()
+                                && (own.role() == SiteRole.UNLINKED
+                                        || newGroups.isPrimaryOfAllLinkedGroups())),
+                "Site %s has no usable copy of group %s: its log is empty. Start site %s, or"
+                        + " restore a backup",
+                context.options().site(),
+                context.name(),
+                context.options().peerSite());
         Check.input(
-                context.peer()
-                        .filter(
-                                peer ->
-                                        peer.isPrimary()
-                                                && peer.status().epoch().logId()
-                                                        == own.epoch().logId())
-                        .isEmpty(),
+                context.peer().filter(peer -> outranks(peer, own)).isEmpty(),
                 "The primary of group %s is running at site %s. Use 'waystation dr switchover',"
                         + " which loses nothing, or stop that site first",
                 context.name(),
                 context.options().peerSite());
-        SiteEpoch epoch = context.workers().retry(TIMEOUT_MS, this::advance);
-        return new DisasterRecovery.Transition(
-                context.name(), site, epoch.number(), true, epoch.forkPosition(), Map.of());
+    }
+
+    private static boolean outranks(Sighting peer, SiteStatus own) {
+        return own.epoch().isLinked()
+                ? peer.isPrimary() && peer.status().epoch().logId() == own.epoch().logId()
+                : peer.isPrimary() || peer.isWritable();
     }
 
     /** Fails with {@code RETRY} until this site accepts writes. */
-    private synchronized SiteEpoch advance() {
+    private synchronized SiteEpoch advance(SiteEpoch initial) {
         SiteStatus own = context.status();
-        if (own.role() != SiteRole.PRIMARY) {
-            Vote vote = revoke(own.epoch(), Ballot.ANY_LOSS);
-            if (vote != Vote.ACCEPTED) {
-                throw refused(vote);
-            }
-            promote(own);
-            own = context.status();
+        if (own.role() == SiteRole.PRIMARY && context.options().witness() != null) {
+            // The lease alone excludes the other site, so the wait after a restart can end.
+            context.group().authority().observe(own.epoch().number(), "", "");
         }
-        if (!own.obstacle().isEmpty()) {
+        if (own.role() == SiteRole.STALE) {
+            seeding.preempt(() -> takeOver(context.status()));
+        } else if (needsNewEpoch(own, initial)) {
+            takeOver(own);
+        }
+        own = context.status();
+        if (!own.isMaster() || !own.obstacle().isEmpty()) {
             throw new WaystationException(
                     Category.RETRY,
-                    "Group " + context.name() + " is promoted, but " + own.obstacle());
+                    "Group %s does not accept writes at site %s: %s"
+                            .formatted(
+                                    context.name(),
+                                    context.options().site(),
+                                    own.isMaster() ? own.obstacle() : "its master has changed"));
         }
         return own.epoch();
+    }
+
+    private boolean needsNewEpoch(SiteStatus own, SiteEpoch initial) {
+        if (own.obstacle().isEmpty()) {
+            return false;
+        }
+        if (own.role() != SiteRole.PRIMARY) {
+            return true;
+        }
+        return context.options().witness() != null
+                ? primary.hasEnded(own.epoch())
+                : own.epoch().equals(initial) && context.peer().isEmpty();
+    }
+
+    private void takeOver(SiteStatus own) {
+        long logId =
+                own.epoch().isLinked()
+                        ? own.epoch().logId()
+                        : context.lastKnownPeer()
+                                .map(peer -> peer.status().epoch())
+                                .filter(SiteEpoch::isLinked)
+                                .map(SiteEpoch::logId)
+                                .orElseGet(newGroups::logId);
+        int next = nextEpoch(own, logId);
+        Vote vote = revoke(logId, next - 1, Ballot.ANY_LOSS);
+        if (vote != Vote.ACCEPTED) {
+            throw refused(vote);
+        }
+        promote(own, logId, next);
+    }
+
+    /**
+     * A current mirror is the only possible successor of its epoch. Any other log may have missed a
+     * promotion that nobody has heard of, so it skips one number. The sites then use numbers of
+     * different parity, and so never start the same epoch.
+     */
+    private int nextEpoch(SiteStatus own, long logId) {
+        int latest =
+                Math.max(
+                        own.epoch().number(),
+                        peerStatus(logId).map(peer -> peer.epoch().number()).orElse(0));
+        SiteQuorum quorum = context.topology().quorum(context.options().site()).orElse(null);
+        while (quorum != null && Workers.await(quorum.knowsEpochAfter(logId, latest))) {
+            latest++;
+        }
+        if (own.role() == SiteRole.MIRROR && latest == own.epoch().number()) {
+            return latest + 1;
+        }
+        if (chosenEpoch <= latest) {
+            int parity =
+                    context.options().site().compareTo(context.options().peerSite()) < 0 ? 1 : 0;
+            chosenEpoch = latest + 2 + (latest + parity) % 2;
+        }
+        return chosenEpoch;
+    }
+
+    private Optional<SiteStatus> peerStatus(long logId) {
+        return context.lastKnownPeer()
+                .map(Sighting::status)
+                .filter(peer -> peer.epoch().logId() == logId);
     }
 
     /**
@@ -92,33 +199,40 @@ record Failover(LinkContext context) {
         }
         Vote vote =
                 revoke(
-                        own.epoch(),
+                        own.epoch().logId(),
+                        own.epoch().number(),
                         own.committed().bytes() + context.options().limits().lagBytesMax());
         if (vote == Vote.ACCEPTED) {
-            promote(own);
+            promote(own, own.epoch().logId(), own.epoch().number() + 1);
         } else if (vote != Vote.LEASED) {
             throw refused(vote);
         }
     }
 
-    private Vote revoke(SiteEpoch epoch, long bytes) {
+    private Vote revoke(long logId, int epoch, long bytes) {
         return context.topology()
                 .quorum(context.options().site())
-                .map(quorum -> Workers.await(quorum.revoke(epoch.logId(), epoch.number(), bytes)))
+                .map(quorum -> Workers.await(quorum.revoke(logId, epoch, bytes)))
                 .orElse(Vote.ACCEPTED);
     }
 
-    private void promote(SiteStatus own) {
-        Workers.await(context.group().authority().promote(own.epoch().number()));
+    private void promote(SiteStatus own, long logId, int nextEpoch) {
+        long knownPosition = peerStatus(logId).map(peer -> peer.committed().position()).orElse(0L);
+        Workers.await(
+                context.group()
+                        .authority()
+                        .promote(
+                                new SiteAuthority.Promotion(
+                                        own.epoch().number(), logId, nextEpoch, knownPosition)));
         SiteEpoch epoch = context.status().epoch();
         String message =
-                "Site %s took over group %s in epoch %s. What site %s wrote after position %s is quarantined there when it returns."
+                "Site %s took over group %s in epoch %s. It keeps its log up to position %s. What only site %s has is quarantined there when it returns."
                         .formatted(
                                 epoch.primary(),
                                 context.name(),
                                 epoch.number(),
-                                own.epoch().primary(),
-                                epoch.forkPosition());
+                                epoch.forkPosition(),
+                                context.options().peerSite());
         context.group()
                 .alarms()
                 .raise(

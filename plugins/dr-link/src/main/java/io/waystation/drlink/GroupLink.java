@@ -31,7 +31,9 @@ final class GroupLink implements AutoCloseable {
     private final MirrorFetcher fetcher;
     private final Seeding seeding;
     private final SnapshotExport snapshots;
+    private final NewGroups newGroups;
     private final Failover failover;
+    private final AvailabilityWatch availability;
     private final AtomicReference<String> controlProblem = new AtomicReference<>("");
     private final AtomicReference<String> transferProblem = new AtomicReference<>("");
 
@@ -41,7 +43,9 @@ final class GroupLink implements AutoCloseable {
         fetcher = new MirrorFetcher(context);
         seeding = new Seeding(context);
         snapshots = new SnapshotExport(context);
-        failover = new Failover(context);
+        newGroups = new NewGroups(context);
+        failover = new Failover(context, primary, seeding, newGroups);
+        availability = new AvailabilityWatch(context);
         context.workers().repeat("dr-control-" + context.name(), STEP_INTERVAL_MS, this::control);
         context.workers().repeat("dr-transfer-" + context.name(), STEP_INTERVAL_MS, this::transfer);
     }
@@ -86,6 +90,7 @@ final class GroupLink implements AutoCloseable {
     }
 
     private void control(SiteStatus own) {
+        availability.step(own);
         context.lastKnownPeer()
                 .ifPresent(
                         peer ->
@@ -99,7 +104,19 @@ final class GroupLink implements AutoCloseable {
             observePeer(own);
         }
         primary.step(own);
+        if (own.isMaster() && own.role() == SiteRole.PRIMARY && primary.hasEnded(own.epoch())) {
+            LinkOptions options = context.options();
+            throw new WaystationException(
+                    Category.RETRY,
+                    "Site %s gets no lease, because the voters know that its epoch %s has ended. If site %s does not accept writes, run %s"
+                            .formatted(
+                                    options.site(),
+                                    own.epoch().number(),
+                                    options.peerSite(),
+                                    Advice.failover(options.site(), context.name())));
+        }
         failover.promoteIfPrimaryIsLost();
+        newGroups.claimIfSurvivor(own);
     }
 
     private void linkIfNew(SiteStatus own, SiteStatus peer) {
@@ -144,6 +161,7 @@ final class GroupLink implements AutoCloseable {
         Runnable progressed = () -> transferProblem.set("");
         try {
             snapshots.expire();
+            context.group().status().ifPresent(newGroups::register);
             if (!seeding.step(progressed)) {
                 fetcher.follow(progressed);
             }

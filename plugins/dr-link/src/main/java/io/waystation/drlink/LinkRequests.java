@@ -1,5 +1,6 @@
 package io.waystation.drlink;
 
+import io.waystation.drlink.lease.GroupLogIds;
 import io.waystation.drlink.lease.SiteVoter;
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
@@ -15,12 +16,17 @@ import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
 import io.waystation.spi.site.SharedSettings;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 
 /** Serves the requests of {@link RemoteNode}. Thread-safe; blocks. */
 record LinkRequests(
-        LinkOptions options, LinkHost host, SiteVoter voter, Map<GroupName, GroupLink> links) {
+        LinkOptions options,
+        LinkHost host,
+        SiteVoter voter,
+        GroupLogIds logIds,
+        Map<GroupName, GroupLink> links) {
     private static final long FETCH_WAIT_MS = 500;
 
     void handle(PacketReader in, PacketWriter out) {
@@ -39,6 +45,12 @@ record LinkRequests(
                     LinkCodec.putTransition(out, new Switchover(link(in).context()).run());
             case FAILOVER -> LinkCodec.putTransition(out, link(in).failover().run());
             case RESEED -> link(in).fetcher().reseed();
+            case LINEAGE ->
+                    out.bytes(
+                            ByteBuffer.wrap(
+                                    link(in).context().group().source().lineage().encode()));
+            case ASSIGN_LOG ->
+                    out.number(logIds.assign(new GroupName(in.text()), in.number(), in.flag()));
             case SETTINGS ->
                     out.list(
                             host.settings().get().map(SharedSettings::export).orElse(List.of()),

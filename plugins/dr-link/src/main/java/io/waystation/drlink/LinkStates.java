@@ -10,6 +10,8 @@ import io.waystation.spi.site.SiteRole;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Derives the state of a group's link from the latest reports. Thread-safe; does not block. */
@@ -44,7 +46,8 @@ record LinkStates(LinkOptions options, Topology topology) {
                     epoch.number(),
                     "unlinked",
                     DisasterRecovery.Lag.UNKNOWN,
-                    topology.failure(options.peerSite())
+                    problem(topology.replicas(options.site(), group).stream())
+                            .or(() -> topology.failure(options.peerSite()))
                             .orElse(
                                     "Neither site is the primary: check dr.primary, dr.site and the"
                                             + " group's name at both sites"));
@@ -58,17 +61,69 @@ record LinkStates(LinkOptions options, Topology topology) {
                 epoch.number(),
                 condition.state,
                 lag(group, epoch, mirror),
-                condition.detail);
+                Stream.of(condition.detail, advice(group))
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining(". ")));
+    }
+
+    /** Returns what an operator can do if the sites cannot agree on a primary; otherwise empty. */
+    private String advice(GroupName group) {
+        List<Sighting> masters =
+                options.sites().keySet().stream()
+                        .sorted()
+                        .flatMap(site -> topology.master(site, group).stream())
+                        .toList();
+        if (masters.size() == 1) {
+            Sighting only = masters.getFirst();
+            String site = only.node().site();
+            boolean isStuck =
+                    switch (only.status().role()) {
+                        case FENCED, STALE -> true;
+                        case UNLINKED -> only.node().hasWitness() && !only.isWritable();
+                        case PRIMARY, MIRROR -> false;
+                    };
+            return isStuck ? Advice.ifLost(options.otherThan(site), site, group) : "";
+        }
+        if (masters.size() == 2 && masters.stream().allMatch(Sighting::isPrimary)) {
+            return "Both sites are primaries. Move the copy of one to its quarantine with "
+                    + commands(masters, site -> Advice.reseed(site, group));
+        }
+        List<Sighting> copies =
+                masters.stream()
+                        .filter(master -> master.status().committed().position() > 0)
+                        .toList();
+        if (copies.isEmpty()
+                || masters.stream()
+                        .anyMatch(
+                                master ->
+                                        master.isPrimary()
+                                                || master.status().role() == SiteRole.UNLINKED)) {
+            return "";
+        }
+        return "Neither site is the primary. Unless a switchover is in progress, choose the copy to continue with: %s. What only the other site has is quarantined there"
+                .formatted(commands(copies, site -> Advice.failover(site, group)));
+    }
+
+    private static String commands(List<Sighting> masters, UnaryOperator<String> forSite) {
+        return masters.stream()
+                .map(master -> forSite.apply(master.node().site()))
+                .collect(Collectors.joining(" or "));
+    }
+
+    private static Optional<String> problem(Stream<Sighting> replicas) {
+        return replicas.map(replica -> replica.group().problem())
+                .filter(text -> !text.isEmpty())
+                .findFirst();
     }
 
     private Condition condition(
             GroupName group, SiteEpoch epoch, String primarySite, String mirrorSite) {
         List<Sighting> mirrors = topology.replicas(mirrorSite, group);
         String problem =
-                Stream.concat(mirrors.stream(), topology.replicas(primarySite, group).stream())
-                        .map(replica -> replica.group().problem())
-                        .filter(text -> !text.isEmpty())
-                        .findFirst()
+                problem(
+                                Stream.concat(
+                                        mirrors.stream(),
+                                        topology.replicas(primarySite, group).stream()))
                         .orElse("");
         if (mirrors.stream().anyMatch(LinkStates::isSeeding)) {
             return new Condition("seeding", problem);

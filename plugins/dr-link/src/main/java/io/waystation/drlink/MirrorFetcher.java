@@ -1,9 +1,12 @@
 package io.waystation.drlink;
 
 import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
+import io.waystation.spi.site.SiteAuthority;
 import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
@@ -15,6 +18,11 @@ import java.util.concurrent.Future;
 
 /** On a mirror's master: fetches the other site's records and appends them. Thread-safe. */
 record MirrorFetcher(LinkContext context) {
+    /**
+     * The start of the problem that a mirror reports when its log is no prefix of the primary's.
+     */
+    static final String DIVERGED = "The mirror has records that the primary lacks";
+
     private static final Logger LOG = LoggerFactory.getLogger(MirrorFetcher.class);
 
     /**
@@ -31,6 +39,13 @@ record MirrorFetcher(LinkContext context) {
         }
         checkCompatible(own, source.status());
         LogPoint after = own.committed();
+        if (own.role() == SiteRole.FENCED
+                && after.position() > 0
+                && after.position() != source.status().epoch().forkPosition()) {
+            // A former primary resumes only with the record that ends its epoch.
+            recover(own, source, LogSource.Match.UNAVAILABLE);
+            return;
+        }
         Future<LogPoint> appending = null;
         while (context.workers().pause(context.bandwidth().delayMs()) && isUnchanged(own, source)) {
             LogSource.Read read = source.remote().fetch(context.name(), after, context.bandwidth());
@@ -59,7 +74,7 @@ record MirrorFetcher(LinkContext context) {
         }
     }
 
-    /** Marks this site's log as stale on an operator's order; its data will be set aside. */
+    /** Marks this site's log as stale on an operator's order; its data will be quarantined. */
     void reseed() {
         context.topology().refresh();
         Sighting source = context.requirePeer();
@@ -68,8 +83,29 @@ record MirrorFetcher(LinkContext context) {
                 "Site %s is not the primary of group %s",
                 source.node().site(),
                 context.name());
-        if (context.status().role() != SiteRole.STALE) {
-            Workers.await(context.group().authority().invalidate(source.status().epoch(), -1));
+        SiteStatus own = context.status();
+        SiteEpoch theirs = source.status().epoch();
+        boolean isSameLog = own.epoch().logId() == theirs.logId();
+        if (own.role() == SiteRole.STALE && isSameLog) {
+            return;
+        }
+        Check.input(
+                own.role() != SiteRole.PRIMARY
+                        || !isSameLog
+                        || own.epoch().number() <= theirs.number(),
+                "Site %s has a later epoch of group %s than site %s",
+                context.options().site(),
+                context.name(),
+                source.node().site());
+        SiteAuthority authority = context.group().authority();
+        // Both sites are primaries if their logs are unrelated.
+        LogPoint end = Workers.await(authority.pause(Switchover.PAUSE_MS));
+        try {
+            boolean isPrefix = new ForkSearch(context, source).commonPosition() == end.position();
+            Workers.await(
+                    authority.invalidate(theirs, isPrefix ? end.position() : ForkSearch.UNKNOWN));
+        } finally {
+            authority.resume();
         }
     }
 
@@ -121,23 +157,35 @@ record MirrorFetcher(LinkContext context) {
         SiteEpoch theirs = source.status().epoch();
         boolean isSameEpoch = theirs.equals(own.epoch());
         // Within one epoch the mirror may be the better copy, so an operator decides.
-        Check.input(
-                source.isPrimary() && !(isSameEpoch && match == LogSource.Match.DIVERGED),
-                "The mirror has records that the primary lacks, as after an unclean election or a"
-                        + " restore. Stop the primary and fail over, or replace the mirror with %s",
-                reseedCommand());
-        long divergence =
-                isSameEpoch ? own.committed().position() : own.epoch().divergenceFrom(theirs);
-        Workers.await(context.group().authority().invalidate(theirs, divergence));
+        if (!source.isPrimary() || (isSameEpoch && match == LogSource.Match.DIVERGED)) {
+            throw diverged(source);
+        }
+        long common = new ForkSearch(context, source).commonPosition();
+        if (isSameEpoch && common != ForkSearch.UNKNOWN && common < own.committed().position()) {
+            throw diverged(source);
+        }
+        Workers.await(context.group().authority().invalidate(theirs, common));
         LOG.info(
-                "Group {} cannot resume from its log ({}) and will be seeded from site {}",
+                "Group {} cannot resume from its log (common position: {}) and will be seeded from"
+                    + " site {}",
                 context.name(),
-                match,
+                common,
                 theirs.primary());
     }
 
+    private WaystationException diverged(Sighting source) {
+        return new WaystationException(
+                Category.ERROR,
+                source.isPrimary()
+                        ? DIVERGED
+                                + ", as after an unclean election or a restore. Stop the primary"
+                                + " and fail over, or replace the mirror with "
+                                + reseedCommand()
+                                + ". Either way, the other copy's messages are quarantined"
+                        : "Each site has records that the other lacks");
+    }
+
     private String reseedCommand() {
-        return "'waystation dr reseed --site %s --group %s'"
-                .formatted(context.options().site(), context.name());
+        return Advice.reseed(context.options().site(), context.name());
     }
 }

@@ -55,6 +55,11 @@ final class PrimaryWatch {
                 : 0;
     }
 
+    /** Returns whether the voters grant no further lease for an epoch. Thread-safe. */
+    boolean hasEnded(SiteEpoch epoch) {
+        return lease != null && lease.hasEnded(epoch);
+    }
+
     void step(SiteStatus own) {
         long nowNs = System.nanoTime();
         LogPoint mirrored =

@@ -23,13 +23,17 @@ import java.util.stream.Collectors;
 /**
  * Moves one replica through the phases of a {@link MirrorSeed}, in step with the other replicas of
  * its site. The member with the lowest node id downloads the snapshot from the primary and the
- * others copy it from there, so it crosses the link once. For one thread.
+ * others copy it from there, so it crosses the link once. For one thread, except for {@link
+ * #preempt}.
  */
 final class Seeding {
     private final LinkContext context;
     private final MirrorSeed seed;
     private @Nullable SnapshotDownload download;
     private boolean hasBegun;
+
+    /** Initially true: an earlier run may have left a download. */
+    private boolean mayHaveFiles = true;
 
     Seeding(LinkContext context) {
         this.context = context;
@@ -41,6 +45,15 @@ final class Seeding {
         MirrorSeed.Progress own = seed.progress();
         List<Sighting> replicas =
                 context.topology().replicas(context.options().site(), context.name());
+        if (own.phase() != MirrorSeed.Phase.RETIRED && isNotNeeded()) {
+            if (mayHaveFiles) {
+                seed.cancel();
+                reset();
+                mayHaveFiles = false;
+            }
+            return false;
+        }
+        mayHaveFiles = true;
         switch (own.phase()) {
             case NONE, INSTALLED -> {
                 if (!needsSnapshot(replicas)) {
@@ -65,6 +78,46 @@ final class Seeding {
             case RETIRED -> installWhenAllHaveRetired(own, replicas);
         }
         return true;
+    }
+
+    /**
+     * Only the master's role is certain: a restarted replica may not have applied its whole log.
+     */
+    private boolean isNotNeeded() {
+        return context.group().status().filter(own -> own.role() != SiteRole.STALE).isPresent()
+                && context.topology()
+                        .master(context.options().site(), context.name())
+                        .filter(master -> master.status().role() != SiteRole.STALE)
+                        .isPresent();
+    }
+
+    /**
+     * Runs the promotion of a stale master. No replica retires before all have staged the snapshot,
+     * so this one does not stage it meanwhile. Thread-safe.
+     *
+     * @throws WaystationException ({@code RETRY}) if the seeding no longer needs the other site
+     */
+    synchronized void preempt(Runnable promotion) {
+        List<Sighting> replicas =
+                context.topology().replicas(context.options().site(), context.name());
+        MirrorSeed.Phase phase = seed.progress().phase();
+        if (phase == MirrorSeed.Phase.STAGED
+                || phase == MirrorSeed.Phase.RETIRED
+                || (holder(replicas).isPresent()
+                        && replicas.size() == context.group().members().size())) {
+            throw new WaystationException(
+                    Category.RETRY,
+                    "Site %s is installing a complete snapshot of group %s, which needs the replicas %s to run. Repeat the command afterwards"
+                            .formatted(
+                                    context.options().site(),
+                                    context.name(),
+                                    context.group().members()));
+        }
+        promotion.run();
+    }
+
+    private synchronized void stage(long snapshotId) {
+        seed.stage(snapshotId);
     }
 
     private void installWhenAllHaveRetired(MirrorSeed.Progress own, List<Sighting> replicas) {
@@ -102,7 +155,7 @@ final class Seeding {
         download = current;
         try {
             if (current.resume(progressed)) {
-                seed.stage(current.snapshotId());
+                stage(current.snapshotId());
                 reset();
             }
         } catch (WaystationException e) {

@@ -34,6 +34,11 @@ record Sighting(
         return isOpen() && status().role() == SiteRole.PRIMARY;
     }
 
+    /** Returns whether the replica would accept writes as the master of its site. */
+    boolean isWritable() {
+        return isOpen() && status().obstacle().isEmpty();
+    }
+
     /** Returns whether the replica is a mirror in this epoch. */
     boolean mirrors(SiteEpoch epoch) {
         return isOpen() && status().role() == SiteRole.MIRROR && status().epoch().equals(epoch);

@@ -147,6 +147,11 @@ final class Topology implements AutoCloseable {
                                                 .toList()));
     }
 
+    /** Returns the witness, if one is configured. */
+    Optional<RemoteNode> witness() {
+        return at(LinkOptions.WITNESS).findFirst().map(peer -> peer.remote);
+    }
+
     private Stream<Peer> at(String site) {
         return peers.stream().filter(peer -> peer.site.equals(site));
     }

@@ -4,11 +4,13 @@ import io.waystation.broker.group.retention.TrimHold;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.log.Lineage;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
 import io.waystation.spi.site.SiteRole;
 
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -38,6 +40,16 @@ final class HostedLogSource implements LogSource, TrimHold {
                     Category.RETRY, "Interrupted while waiting for records", e);
         }
         return access.withStore(replica -> replica.read(after, bytesMax));
+    }
+
+    @Override
+    public Lineage lineage() {
+        return access.get().state().lineage();
+    }
+
+    @Override
+    public Optional<LogPoint> pointAtOrBefore(long position) {
+        return access.withStore(replica -> replica.pointAtOrBefore(position));
     }
 
     @Override

@@ -1,6 +1,11 @@
 package io.waystation.broker.site;
 
+import io.waystation.broker.group.lineage.StoreLineage;
+import io.waystation.broker.group.site.SiteEntry;
+import io.waystation.broker.group.site.SiteState;
 import io.waystation.broker.replica.QuarantineFolder;
+import io.waystation.broker.replica.RetainedStore;
+import io.waystation.broker.replica.RetainedStores;
 import io.waystation.spi.Check;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -63,25 +68,46 @@ final class HostedSeed implements MirrorSeed {
 
     @Override
     public synchronized void begin() {
-        boolean unused =
-                access.withStore(
-                        replica -> {
-                            requireReplaceable(replica);
-                            quarantine.keepWithContext(
-                                    replica.engine().status().term(),
-                                    replica.divergentTail(),
-                                    replica.store().log());
-                            return true;
-                        });
-        write(SeedDirectory.Marker.NONE);
+        boolean isTailKept = access.withStore(this::quarantineTail);
+        write(new SeedDirectory.Marker(MirrorSeed.Phase.NONE, 0, Term.NONE, !isTailKept));
         directory.clearIncoming();
+    }
+
+    /** Returns false if the whole store must be retained instead, which takes no further space. */
+    private boolean quarantineTail(OpenReplica replica) {
+        requireReplaceable(replica);
+        try {
+            quarantine.keepWithContext(
+                    replica.engine().status().term(),
+                    replica.divergentTail(),
+                    replica.store().log());
+            return true;
+        } catch (WaystationException e) {
+            LOG.warn(
+                    "Group {}: the whole store will be retained. {}",
+                    options.group(),
+                    e.getMessage());
+            return false;
+        }
     }
 
     @Override
     public synchronized void stage(long snapshotId) {
         requirePhase(MirrorSeed.Phase.NONE);
+        requireReplaceable(access.get());
         directory.fsyncIncoming();
-        write(new SeedDirectory.Marker(MirrorSeed.Phase.STAGED, snapshotId, Term.NONE, false));
+        write(
+                new SeedDirectory.Marker(
+                        MirrorSeed.Phase.STAGED, snapshotId, Term.NONE, marker.keepsOldData()));
+    }
+
+    @Override
+    public synchronized void cancel() {
+        Check.input(marker.phase() != MirrorSeed.Phase.RETIRED, "The replica is being replaced");
+        if (marker.phase() == MirrorSeed.Phase.STAGED) {
+            write(SeedDirectory.Marker.NONE);
+        }
+        directory.deleteIncoming();
     }
 
     @Override
@@ -90,9 +116,7 @@ final class HostedSeed implements MirrorSeed {
         OpenReplica replica = access.get();
         requireReplaceable(replica);
         Term logTerm = access.withStore(open -> open.store().log().bounds().lastTerm());
-        boolean keepsOldData =
-                access.withStore(
-                        open -> open.state().entry().isStale() && open.firstDivergentIndex() < 0);
+        boolean keepsOldData = marker.keepsOldData() || !access.withStore(HostedSeed::knowsItsTail);
         ReplicaEra era = access.withStore(open -> ReplicaEra.of(open.store().log().meta()));
         era.keep(directory.savedMeta());
         // Close first: other replicas install as soon as they see the marker.
@@ -114,23 +138,57 @@ final class HostedSeed implements MirrorSeed {
         requirePhase(MirrorSeed.Phase.RETIRED);
         if (Files.exists(directory.incoming())) {
             try (GroupStore store = stores.open(options.group(), directory.incoming())) {
+                if (!marker.keepsOldData() && !hasCommonRecords(store)) {
+                    write(
+                            new SeedDirectory.Marker(
+                                    marker.phase(), marker.snapshotId(), marker.term(), true));
+                }
                 AdoptedLog.mark(store.log(), marker.term());
                 continueEra(store.log());
             }
         }
         Path replaced = directory.swap(marker);
-        if (marker.keepsOldData()) {
-            LOG.warn(
-                    "Group {}: the previous data is kept in {}. Delete it when it is no longer"
-                            + " needed",
-                    options.group(),
-                    replaced);
+        if (Files.exists(replaced)) {
+            RetainedStores.beside(options.directory())
+                    .retain(
+                            options.group(),
+                            replaced,
+                            RetainedStore.Cause.RESEEDED,
+                            "A snapshot of the primary site replaced this store, which may have"
+                                    + " messages that the snapshot lacks");
         }
         write(
                 new SeedDirectory.Marker(
                         MirrorSeed.Phase.INSTALLED, marker.snapshotId(), Term.NONE, false));
         LOG.info("Group {} has been seeded from the primary site", options.group());
         host.openBroker();
+    }
+
+    /** Returns whether the log still has every record from the point of divergence on. */
+    private static boolean knowsItsTail(OpenReplica replica) {
+        SiteEntry entry = replica.state().entry();
+        return !entry.isStale()
+                || (entry.divergence() >= replica.store().log().bounds().startPosition()
+                        && replica.firstDivergentIndex() >= 0);
+    }
+
+    /**
+     * Returns whether the snapshot is proven to contain what the old store has not quarantined. The
+     * primary may have been restored since this log was marked as stale.
+     */
+    private boolean hasCommonRecords(GroupStore snapshot) {
+        if (Files.notExists(options.directory())) {
+            return false;
+        }
+        try (GroupStore old = stores.open(options.group(), options.directory())) {
+            SiteEntry entry = new SiteState(old).entry();
+            long common = entry.isStale() ? entry.divergence() : old.log().bounds().endPosition();
+            return common >= 0 && StoreLineage.agreeUpTo(old, snapshot, common);
+        } catch (WaystationException e) {
+            LOG.warn(
+                    "Group {}: cannot compare the old store with the snapshot", options.group(), e);
+            return false;
+        }
     }
 
     /** The controller's era outlasts the seeding. All replicas found it again on the snapshot. */

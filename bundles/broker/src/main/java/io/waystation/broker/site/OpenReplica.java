@@ -4,6 +4,7 @@ import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupView;
 import io.waystation.broker.group.StateDigest;
 import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.site.SiteEntry;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.group.site.SiteState;
 import io.waystation.spi.Check;
@@ -20,6 +21,8 @@ import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 import io.waystation.spi.store.GroupStore;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -28,6 +31,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
@@ -102,12 +106,48 @@ public record OpenReplica(GroupEngine engine, GroupStore store, String address) 
             }
             if (frame.kind() == FrameKind.RECORD) {
                 BatchRecord record = BatchRecord.of(frame.payload());
+                SiteEntry site = SiteEntry.in(record);
+                if (site != null && site.isStale()) {
+                    // This log was promoted while it was stale. A mirror must not apply the mark.
+                    return empty(LogSource.Match.UNAVAILABLE);
+                }
                 records.add(record);
                 bytes += record.length();
                 position = record.endPosition();
             }
         }
         return new LogSource.Read(LogSource.Match.PREFIX, records);
+    }
+
+    /** Searches by index, because a position can lie in an offset gap. */
+    Optional<LogPoint> pointAtOrBefore(long position) {
+        long low = store.log().bounds().firstIndex();
+        long high = store.appliedIndex();
+        LogPoint found = null;
+        while (low <= high) {
+            long middle = (low + high) >>> 1;
+            BatchRecord record = lastRecord(low, middle);
+            if (record != null && record.endPosition() > position) {
+                high = middle - 1;
+            } else {
+                found =
+                        record == null
+                                ? found
+                                : new LogPoint(record.endPosition(), record.crc(), 0, 0);
+                low = middle + 1;
+            }
+        }
+        return Optional.ofNullable(found);
+    }
+
+    private @Nullable BatchRecord lastRecord(long firstIndex, long lastIndex) {
+        for (long index = lastIndex; index >= firstIndex; index--) {
+            LogFrame frame = store.log().read(index);
+            if (frame != null && frame.kind() == FrameKind.RECORD) {
+                return BatchRecord.of(frame.payload());
+            }
+        }
+        return null;
     }
 
     private static LogSource.Read empty(LogSource.Match match) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * The directory {@code GROUP.dr} beside a replica's store: the incoming and the outgoing snapshot,
- * replaced stores, and the file {@code seed} with the progress of a seeding.
+ * a store while it is replaced, and the file {@code seed} with the progress of a seeding.
  */
 final class SeedDirectory {
     private static final String VERSION = "1";
@@ -37,7 +37,7 @@ final class SeedDirectory {
      * The file {@code seed}: the format version and these fields, separated by spaces.
      *
      * @param term the last term of the retired replica
-     * @param keepsOldData whether the replaced store is kept for the operator
+     * @param keepsOldData whether the replaced store goes to the quarantine
      */
     record Marker(MirrorSeed.Phase phase, long snapshotId, Term term, boolean keepsOldData) {
         static final Marker NONE = new Marker(MirrorSeed.Phase.NONE, 0, Term.NONE, false);
@@ -126,6 +126,12 @@ final class SeedDirectory {
                     deleteTree(incoming());
                     Files.createDirectory(incoming());
                 });
+    }
+
+    void deleteIncoming() {
+        if (Files.exists(incoming())) {
+            change(() -> deleteTree(incoming()));
+        }
     }
 
     void fsyncIncoming() {

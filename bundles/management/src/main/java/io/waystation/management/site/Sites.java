@@ -27,7 +27,8 @@ public final class Sites {
 
     public static final Action SEE_SITES = Action.of("SEE_SITES", Role.VIEWER);
     public static final Action SWITCH_OVER = Action.of("SWITCH_OVER", Role.OPERATOR);
-    public static final Action FAIL_OVER = Action.of("FAIL_OVER", Role.OPERATOR);
+    public static final Action FAIL_OVER =
+            Action.of("FAIL_OVER", Role.OPERATOR).previewedBy(Role.VIEWER);
     public static final Action RESEED_MIRROR = Action.of("RESEED_MIRROR", Role.OPERATOR);
 
     private final ActionContext context;
@@ -92,6 +93,21 @@ public final class Sites {
         }
     }
 
+    /**
+     * What a failover of one group keeps and loses, as in {@link DisasterRecovery.FailoverPreview}.
+     */
+    public record FailoverPreview(
+            String group, String site, long position, long lostMessages, String detail) {
+        static FailoverPreview of(DisasterRecovery.FailoverPreview preview) {
+            return new FailoverPreview(
+                    preview.group().value(),
+                    preview.site(),
+                    preview.position(),
+                    preview.lostMessages(),
+                    preview.detail());
+        }
+    }
+
     /** A node of either site or the witness, as in {@link DisasterRecovery.SiteNode}. */
     public record SiteNode(
             String site,
@@ -124,7 +140,20 @@ public final class Sites {
         return move(SWITCH_OVER, site, group, (link, name) -> link.switchover(name, site));
     }
 
-    /** Promotes the mirror at a site, for one group or, if the name is empty, for all. */
+    /** Describes a {@link #failover} as of the link's latest poll. */
+    public List<FailoverPreview> previewFailover(String site, String group) {
+        return context.preview(
+                FAIL_OVER,
+                () ->
+                        withLink(
+                                link ->
+                                        groups(link.lastStatus(), group).stream()
+                                                .map(name -> link.previewFailover(name, site))
+                                                .map(FailoverPreview::of)
+                                                .toList()));
+    }
+
+    /** Promotes the copy at a site, for one group or, if the name is empty, for all. */
     public List<Report> failover(String site, String group) {
         return move(FAIL_OVER, site, group, (link, name) -> link.failover(name, site));
     }
@@ -174,13 +203,13 @@ public final class Sites {
                         withLink(
                                 link ->
                                         forEach(
-                                                groups(link, group),
+                                                groups(link.status(), group),
                                                 name -> procedure.apply(link, name))));
     }
 
-    private static List<GroupName> groups(DisasterRecovery link, String wanted) {
+    private static List<GroupName> groups(List<DisasterRecovery.LinkState> links, String wanted) {
         List<GroupName> groups =
-                link.status().stream()
+                links.stream()
                         .map(DisasterRecovery.LinkState::group)
                         .filter(name -> wanted.isEmpty() || name.value().equals(wanted))
                         .toList();

@@ -25,6 +25,14 @@ public record SitesApi(Sites sites) {
     }
 
     @Endpoint(
+            route = "GET /dr/failover",
+            action = "FAIL_OVER",
+            summary = "Previews what a failover keeps and loses")
+    List<Sites.FailoverPreview> previewFailover(@Default("") String to, @Default("") String group) {
+        return sites.previewFailover(to, group);
+    }
+
+    @Endpoint(
             route = "POST /dr/failover",
             action = "FAIL_OVER",
             summary = "Promotes the mirror of one group or all groups")

@@ -70,6 +70,16 @@ public interface DisasterRecovery {
             boolean reachable,
             List<String> masterOf) {}
 
+    /**
+     * What a failover would keep and lose.
+     *
+     * @param position up to which the site has the log; -1 if it is unknown
+     * @param lostMessages that only the other site had at the last contact; -1 if it is unknown
+     * @param detail complete sentences for the operator
+     */
+    record FailoverPreview(
+            GroupName group, String site, long position, long lostMessages, String detail) {}
+
     /** Returns the state of every known group, ordered by name. */
     List<LinkState> status();
 
@@ -82,9 +92,20 @@ public interface DisasterRecovery {
     /** Moves the primary role to a site without loss. Both sites must be reachable. */
     Transition switchover(GroupName group, String site);
 
-    /** Promotes the mirror at a site. The caller confirms that the primary is down. */
+    /** Describes a {@link #failover} as of the latest poll. Does not block. */
+    default FailoverPreview previewFailover(GroupName group, String site) {
+        return new FailoverPreview(group, site, -1, -1, "The link cannot estimate the loss.");
+    }
+
+    /**
+     * Makes the copy at a site the primary, and returns once it accepts writes. The caller confirms
+     * that the other site accepts none.
+     */
     Transition failover(GroupName group, String site);
 
-    /** Starts replacing the mirror at a site with a snapshot of the primary. */
+    /**
+     * Starts replacing the copy at a site with a snapshot of the other site, which is promoted
+     * first if neither accepts writes.
+     */
     void reseed(GroupName group, String site);
 }

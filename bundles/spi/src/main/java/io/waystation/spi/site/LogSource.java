@@ -1,11 +1,13 @@
 package io.waystation.spi.site;
 
 import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.Lineage;
 
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads the committed log of a replica. Methods may block on the disk. */
 @ProviderType
@@ -44,6 +46,19 @@ public interface LogSource {
      * @param waitMs how long to wait if there is no record yet
      */
     Read read(LogPoint after, int bytesMax, long waitMs);
+
+    /** Returns the lineage of the committed log. Does not block. */
+    default Lineage lineage() {
+        throw new UnsupportedOperationException("lineage");
+    }
+
+    /**
+     * Returns the end of the last committed record that ends at or before a position, or nothing if
+     * the log no longer has one. Only its position and checksum are set.
+     */
+    default Optional<LogPoint> pointAtOrBefore(long position) {
+        return Optional.empty();
+    }
 
     /** Computes the digest; fails with {@code RETRY} if the log grows meanwhile. */
     Digest digest();

@@ -43,6 +43,9 @@ public interface MirrorSeed {
     /** Declares the files complete, and fsyncs them. */
     void stage(long snapshotId);
 
+    /** Deletes an incomplete or staged snapshot, because the replica has been promoted instead. */
+    default void cancel() {}
+
     /** Closes the replica. Call it once all replicas of the site have staged the snapshot. */
     void retire();
 

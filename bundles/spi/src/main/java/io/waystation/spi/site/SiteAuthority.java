@@ -30,6 +30,16 @@ public interface SiteAuthority {
     }
 
     /**
+     * Describes an epoch that a site starts without the consent of the other.
+     *
+     * @param epoch number of this site's current epoch; the promotion fails in any other
+     * @param logId of the log; used only if it has never been linked
+     * @param nextEpoch number of the new epoch, above all that either site may have had
+     * @param knownPosition where the other site's log was last seen to end; 0 if that is unknown
+     */
+    record Promotion(int epoch, long logId, int nextEpoch, long knownPosition) {}
+
+    /**
      * Reports the state of the other site. This ends the wait of a restarted primary, and fences a
      * primary whose epoch is lower.
      *
@@ -43,7 +53,7 @@ public interface SiteAuthority {
      * Reports the feature level of the other site. A linked log gets a lineage once both sites are
      * at level 3.
      */
-    void observeFeatureLevel(int level);
+    default void observeFeatureLevel(int level) {}
 
     /** Replaces the permit. With a witness configured, a primary writes only while it has one. */
     void permit(Permit permit);
@@ -88,11 +98,21 @@ public interface SiteAuthority {
     CompletableFuture<LogPoint> promote(int epoch);
 
     /**
-     * Durably marks a mirror or a fenced primary as {@link SiteRole#STALE}.
+     * Makes this site the primary, whatever its role. The caller ensures that the other site cannot
+     * write. The log continues after one gap for each epoch up to the new one; only the first epoch
+     * of an empty log has none.
+     */
+    default CompletableFuture<LogPoint> promote(Promotion promotion) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("promote"));
+    }
+
+    /**
+     * Durably marks a log as {@link SiteRole#STALE}. A primary must be paused.
      *
      * @param primary the epoch of the other site
-     * @param divergence records from this position on are quarantined; -1 if it is unknown, in
-     *     which case the whole store is kept when it is replaced
+     * @param divergence records from this position on are quarantined; -1 if it is unknown. In that
+     *     case, or if the snapshot lacks the records before it, the whole store is kept when it is
+     *     replaced
      */
     CompletableFuture<LogPoint> invalidate(SiteEpoch primary, long divergence);
 }

@@ -26,7 +26,10 @@ public record SiteEpoch(
         return number > 0;
     }
 
-    /** Returns the position from which a log in this epoch may differ from one in a rival epoch. */
+    /**
+     * Returns the position from which a log in this epoch may differ from one in a rival epoch, if
+     * neither was restored or rolled back. Only a comparison of lineages or records is proof.
+     */
     public long divergenceFrom(SiteEpoch winner) {
         return winner.parentPosition == position
                 ? winner.forkPosition

@@ -10,6 +10,6 @@ public enum SiteRole {
     FENCED,
     /** Accepts only the primary's records. */
     MIRROR,
-    /** Cannot follow the primary and waits for a snapshot. It cannot be promoted. */
+    /** Cannot follow the primary and waits for a snapshot. Only an operator can promote it. */
     STALE
 }

@@ -46,6 +46,11 @@ public final class LeaseHolder {
                 });
     }
 
+    /** Returns whether the voters have ended an epoch, so that its lease is never renewed. */
+    public boolean hasEnded(SiteEpoch epoch) {
+        return epoch.isLinked() && epoch.equals(ended);
+    }
+
     private synchronized void accept(
             SiteAuthority.Permit permit, Consumer<SiteAuthority.Permit> granted) {
         if (latest == null || permit.untilNs() - latest.untilNs() > 0) {

@@ -39,6 +39,15 @@ public record SiteQuorum(Member witness, List<Member> mirrorNodes) {
                 .thenCompose(vote -> ifAccepted(vote, this::majority, revoke));
     }
 
+    /** Returns whether the witness or the mirror site knows a later epoch. Changes nothing. */
+    public CompletableFuture<Boolean> knowsEpochAfter(long logId, int epoch) {
+        Ballot probe = new Ballot(Ballot.Motion.PROBE, logId, epoch, Ballot.ANY_LOSS);
+        return witness.ask(probe)
+                .thenCombine(
+                        majority(probe),
+                        (first, second) -> first == Vote.EPOCH_ENDED || second == Vote.EPOCH_ENDED);
+    }
+
     private static CompletableFuture<Vote> ifAccepted(Vote vote, Member next, Ballot ballot) {
         return vote == Vote.ACCEPTED ? next.ask(ballot) : CompletableFuture.completedFuture(vote);
     }

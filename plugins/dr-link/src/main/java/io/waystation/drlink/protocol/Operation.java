@@ -12,5 +12,9 @@ public enum Operation {
     SWITCHOVER,
     FAILOVER,
     RESEED,
-    SETTINGS
+    SETTINGS,
+    /** Sent only to a site at feature level 3. */
+    LINEAGE,
+    /** Sent to the witness. One of an earlier release responds with an error. */
+    ASSIGN_LOG
 }

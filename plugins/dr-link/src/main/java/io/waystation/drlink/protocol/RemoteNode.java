@@ -6,6 +6,7 @@ import io.waystation.drlink.net.LinkClient;
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.log.Lineage;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
@@ -58,6 +59,29 @@ public record RemoteNode(LinkClient client) {
         return LinkCodec.read(response);
     }
 
+    /** Returns whether the node's log has the record that ends at a point. */
+    public LogSource.Match match(GroupName group, LogPoint point) {
+        return client.call(
+                        out ->
+                                LinkCodec.putPoint(
+                                        begin(out, Operation.FETCH, group).number(1), point),
+                        READ_TIMEOUT_MS)
+                .constant(LogSource.Match.class);
+    }
+
+    /** Returns the lineage of the node's replica. */
+    public Lineage lineage(GroupName group) {
+        return Lineage.decode(call(Operation.LINEAGE, group, READ_TIMEOUT_MS).bytes());
+    }
+
+    /** Has the witness assign a log id to a group, and returns the id that the group then has. */
+    public long assignLog(GroupName group, long logId, boolean replaces) {
+        return client.call(
+                        out -> begin(out, Operation.ASSIGN_LOG, group).number(logId).flag(replaces),
+                        SHORT_TIMEOUT_MS)
+                .number();
+    }
+
     /** Returns the digest of the node's replica. */
     public LogSource.Digest digest(GroupName group) {
         return LinkCodec.digest(call(Operation.DIGEST, group, READ_TIMEOUT_MS));
@@ -94,7 +118,7 @@ public record RemoteNode(LinkClient client) {
         return LinkCodec.transition(call(Operation.SWITCHOVER, group, PROCEDURE_TIMEOUT_MS));
     }
 
-    /** Has the mirror's master promote its site. */
+    /** Has the master of a site promote its site. */
     public DisasterRecovery.Transition failover(GroupName group) {
         return LinkCodec.transition(call(Operation.FAILOVER, group, PROCEDURE_TIMEOUT_MS));
     }

@@ -7,6 +7,8 @@ import io.waystation.broker.node.NodeServices;
 import io.waystation.broker.node.NodeThreads;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineFolder;
+import io.waystation.broker.replica.RetainedStore;
+import io.waystation.broker.replica.RetainedStores;
 import io.waystation.broker.single.SingleReplicationStrategy;
 import io.waystation.drlink.DrLink;
 import io.waystation.drlink.LinkHost;
@@ -24,9 +26,12 @@ import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.ZoneNetworks;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteGroup;
+import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.site.SiteStatus;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
+import io.waystation.store.lmdb.backup.Backup;
+import io.waystation.store.lmdb.backup.RestorePoint;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 
@@ -38,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -54,6 +60,7 @@ final class LinkedSite implements AutoCloseable {
     SiteSetup setup;
     GroupSetup.Retention retention = GroupSetup.Retention.FOREVER;
     ClusterFeatures features = ClusterFeatures.latest();
+    long quarantineBytesMax = 64 << 20;
 
     private final TwoSites sites;
     private final String strategy;
@@ -61,6 +68,7 @@ final class LinkedSite implements AutoCloseable {
     private final NodeThreads threads = new NodeThreads();
     private final Map<NodeId, HostedGroup> groups = new TreeMap<>();
     private final Map<NodeId, DrLink> links = new TreeMap<>();
+    private final List<HostedGroup> addedGroups = new CopyOnWriteArrayList<>();
 
     LinkedSite(TwoSites sites, String name, String strategy) {
         this.sites = sites;
@@ -89,7 +97,12 @@ final class LinkedSite implements AutoCloseable {
     }
 
     void startLink(NodeId node) {
-        List<SiteGroup> replicas = List.of(replica(node));
+        HostedGroup first = groups.get(node);
+        SiteGroups replicas =
+                () ->
+                        Stream.concat(Stream.of(first), addedGroups.stream())
+                                .map(HostedGroup::site)
+                                .toList();
         links.put(
                 node,
                 new DrLink(
@@ -97,7 +110,7 @@ final class LinkedSite implements AutoCloseable {
                         TwoSites.KEYS,
                         new LinkHost(
                                 "default",
-                                () -> replicas,
+                                replicas,
                                 () -> Optional.of(nameServer.registry()),
                                 Optional::empty)));
     }
@@ -105,10 +118,20 @@ final class LinkedSite implements AutoCloseable {
     void startBroker(NodeId node) {
         network.heal(node);
         controller.heal(node);
+        groups.put(node, open(node, GROUP));
+    }
+
+    /** Opens another group at a site of one node, until the site stops. */
+    SiteGroup addGroup(GroupName name) {
+        addedGroups.add(open(nodes.getFirst(), name));
+        return addedGroups.getLast().site();
+    }
+
+    private HostedGroup open(NodeId node, GroupName name) {
         NodeTransport transport = network.transport(node);
         HostedGroup group =
                 new HostedGroup(
-                        options(node),
+                        options(node, name),
                         new NodeServices(
                                 new LmdbGroupStoreProvider(
                                         Map.of(
@@ -135,25 +158,25 @@ final class LinkedSite implements AutoCloseable {
                         new SyncStrategy(),
                         ReplicatedBrokersTest.raft(transport))
                 .forEach(group::attach);
-        groups.put(node, group);
+        return group;
     }
 
-    private BrokerOptions options(NodeId node) {
+    private BrokerOptions options(NodeId node, GroupName group) {
         GroupOptions patient = new GroupOptions(2, GroupOptions.DEFAULT.belowMinimum(), 10_000);
         return new BrokerOptions(
                 node,
                 "default",
                 "DefaultCluster",
-                GROUP,
+                group,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 "127.0.0.1",
-                directory(node),
+                directory(node).resolveSibling(group.value()),
                 strategy,
                 new BrokerOptions.Replicas(
                         nodes.size() == 1 ? List.of() : nodes,
                         nodes.indexOf(node) + 1,
                         patient,
-                        64 << 20,
+                        quarantineBytesMax,
                         true),
                 new GroupSetup.Topics(true, 1, true, MessageLimits.BODY_BYTES_MAX),
                 retention,
@@ -175,6 +198,8 @@ final class LinkedSite implements AutoCloseable {
 
     void stop() {
         stopLinks();
+        addedGroups.forEach(HostedGroup::close);
+        addedGroups.clear();
         nodes.forEach(controller::cut);
         List.copyOf(groups.keySet()).forEach(this::stop);
     }
@@ -272,6 +297,22 @@ final class LinkedSite implements AutoCloseable {
     long quarantined(NodeId node) {
         return new QuarantineFolder(directory(node).resolve(QuarantineFolder.NAME), 0)
                 .list().stream().mapToLong(tail -> tail.messages()).sum();
+    }
+
+    /** Returns the stores in a node's quarantine. */
+    List<RetainedStore> retained(NodeId node) {
+        return RetainedStores.beside(directory(node)).list();
+    }
+
+    Backup backUp(String backupName) {
+        Path target = sites.directory.resolve(backupName);
+        groups.get(master()).broker().maintenance().backup(target, null, (bytes, total) -> {});
+        return Backup.in(target).getFirst();
+    }
+
+    /** Replaces the store of a stopped site of one node. */
+    void restore(Backup backup, long offsetGap) {
+        RestorePoint.endOf(backup).restoreTo(directory(nodes.getFirst()), true, offsetGap);
     }
 
     @Override

@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** What the broker and the link refuse, and how they recover. */
 class SiteFencingTest {
@@ -105,9 +104,9 @@ class SiteFencingTest {
         sites.await("the refusal", () -> sites.a.state().detail().contains("unrelated logs"));
         sites.a.link().reseed(GROUP, "b");
         sites.awaitMirrored();
-        try (Stream<Path> kept = Files.list(sites.directory.resolve("b1/g1.dr"))) {
-            assertEquals(1, kept.filter(path -> Files.exists(path.resolve("segments"))).count());
-        }
+        Path kept = sites.b.retained(sites.b.master()).getFirst().directory();
+        assertEquals(sites.directory.resolve("b1/g1.reseeded-1"), kept);
+        assertTrue(Files.exists(kept.resolve("segments")));
     }
 
     @Test

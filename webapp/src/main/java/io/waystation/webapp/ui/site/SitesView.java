@@ -44,10 +44,7 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
                 Sites.SWITCH_OVER,
                 "switchover",
                 (sites, link) -> sites.switchover(link.mirror(), link.group()));
-        offer(
-                Sites.FAIL_OVER,
-                "failover",
-                (sites, link) -> sites.failover(link.mirror(), link.group()));
+        action(Sites.FAIL_OVER, "failover", () -> withChosen(links.chosenIn(grid), this::failOver));
         offer(
                 Sites.RESEED_MIRROR,
                 "reseed",
@@ -95,6 +92,36 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
                         inBackground(
                                 () -> procedure.accept(sites, link),
                                 getTranslation("sites." + id + "Done")));
+    }
+
+    /** Promotes the mirror, unless only the other site still has a master of the group. */
+    private void failOver(Sites.Link link) {
+        Sites sites = operator().sites();
+        List<String> running =
+                sites.nodes().stream()
+                        .filter(node -> node.masterOf().contains(link.group()))
+                        .map(Sites.SiteNode::site)
+                        .toList();
+        String site =
+                running.isEmpty() || running.contains(link.mirror())
+                        ? link.mirror()
+                        : running.getFirst();
+        Sites.FailoverPreview preview = sites.previewFailover(site, link.group()).getFirst();
+        confirm(
+                getTranslation("sites.failover", link.group(), site),
+                getTranslation(
+                        "sites.failoverHelp",
+                        site,
+                        figure(preview.position()),
+                        figure(preview.lostMessages())),
+                () ->
+                        inBackground(
+                                () -> sites.failover(site, link.group()),
+                                getTranslation("sites.failoverDone")));
+    }
+
+    private String figure(long value) {
+        return value < 0 ? getTranslation("sites.unknown") : Long.toString(value);
     }
 
     @Override

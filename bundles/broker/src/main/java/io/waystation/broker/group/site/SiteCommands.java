@@ -92,19 +92,47 @@ final class SiteCommands implements SiteAuthority {
                 result -> {
                     requireRole(SiteRole.MIRROR);
                     Check.input(state.epoch().isLinked(), "This site has no copy of the group yet");
-                    Check.input(
-                            state.epoch().number() == epoch, "Epoch %s has ended already", epoch);
-                    long position = state.point().position() + FAILOVER_GAP;
-                    write(nextEpoch(fence.setup().site(), position), result);
-                    fence.endStartupWait();
+                    takeOver(new Promotion(epoch, 0, epoch + 1, 0), result);
                 });
+    }
+
+    @Override
+    public CompletableFuture<LogPoint> promote(Promotion promotion) {
+        return call(result -> takeOver(promotion, result));
+    }
+
+    private void takeOver(Promotion promotion, CompletableFuture<LogPoint> result) {
+        SiteEpoch last = state.epoch();
+        Check.input(
+                last.number() == promotion.epoch(),
+                "Epoch %s has ended already",
+                promotion.epoch());
+        Check.input(
+                promotion.nextEpoch() > last.number(), "The new epoch must have a higher number");
+        long end = state.point().position();
+        // A stale log carries the other site's epoch, which starts beyond its own end.
+        long used = Math.max(end, Math.max(last.position(), promotion.knownPosition()));
+        // Each epoch that this log has missed may have started with a gap.
+        long gaps =
+                used == 0 && promotion.nextEpoch() == 1 ? 0 : promotion.nextEpoch() - last.number();
+        Check.input(gaps < (Long.MAX_VALUE - used) / FAILOVER_GAP, "The log has no positions left");
+        write(
+                SiteEntry.starting(
+                        new SiteEpoch(
+                                last.isLinked() ? last.logId() : promotion.logId(),
+                                promotion.nextEpoch(),
+                                fence.setup().site(),
+                                used + gaps * FAILOVER_GAP,
+                                end,
+                                last.position())),
+                result);
+        fence.endStartupWait();
     }
 
     @Override
     public CompletableFuture<LogPoint> invalidate(SiteEpoch primary, long divergence) {
         return call(
                 result -> {
-                    requireRole(SiteRole.MIRROR, SiteRole.FENCED);
                     Check.input(
                             primary.isLinked() && !primary.primary().equals(fence.setup().site()),
                             "The other site is not the primary");

@@ -35,7 +35,7 @@ public record SiteEntry(SiteEpoch epoch, boolean isStale, long divergence) {
     }
 
     /** Returns the entry of a record, or null if the record has none. */
-    static @Nullable SiteEntry in(BatchRecord record) {
+    public static @Nullable SiteEntry in(BatchRecord record) {
         if (!record.contains(EntryKind.SITE)) {
             return null;
         }

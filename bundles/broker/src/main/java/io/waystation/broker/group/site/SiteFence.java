@@ -195,10 +195,13 @@ public final class SiteFence {
         permit = next;
     }
 
-    /** An empty log may replace a lost one, whose mirror the witness has promoted since. */
+    /**
+     * An unlinked log needs no lease. It may be an empty disk or an old backup in the place of a
+     * linked one, whose mirror the witness has promoted since.
+     */
     private boolean hasWaitedEnough() {
         return clock.monotonicNs() - waitUntilNs >= 0
-                && !(setup.requiresLease() && state.point().position() == 0);
+                && !(setup.requiresLease() && !state.epoch().isLinked());
     }
 
     private String primary(SiteEpoch epoch) {

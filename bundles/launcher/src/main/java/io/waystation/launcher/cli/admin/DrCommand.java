@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.Supplier;
 
 @Command(
         name = "dr",
@@ -62,11 +63,11 @@ public final class DrCommand extends CommandGroup {
                 description = "Confirms the change; without it, only the status is shown.")
         private boolean isConfirmed;
 
-        final void requireConfirmation(ApiClient client, String consequence) {
+        final void requireConfirmation(ApiClient client, Supplier<String> consequence) {
             if (!isConfirmed) {
                 printStatus(this, client);
                 throw new StartException(
-                        "Nothing was changed. " + consequence + " Add --yes to continue.");
+                        "Nothing was changed. " + consequence.get() + " Add --yes to continue.");
             }
         }
     }
@@ -86,7 +87,11 @@ public final class DrCommand extends CommandGroup {
                 description = "One broker group instead of all.")
         private String group = "";
 
-        final void move(ApiClient client, String path, String consequence) {
+        final String query() {
+            return "?to=" + ApiClient.encoded(site) + "&group=" + ApiClient.encoded(group);
+        }
+
+        final void move(ApiClient client, String path, Supplier<String> consequence) {
             requireConfirmation(client, consequence);
             JsonNode report = client.post(path, Map.of("to", site, "group", group));
             print(report, "group", "primary", "epoch", "changed", "position");
@@ -109,27 +114,36 @@ public final class DrCommand extends CommandGroup {
             move(
                     client,
                     "/dr/switchover",
-                    "A switchover pauses writes until the mirror has caught up.");
+                    () -> "A switchover pauses writes until the mirror has caught up.");
         }
     }
 
-    @Command(name = "failover", description = "Promotes the mirror after the primary site is lost.")
+    @Command(
+            name = "failover",
+            description =
+                    "Makes a site the primary after the other one is lost. Without --yes, previews"
+                        + " the loss.")
     static final class Failover extends Move {
         @Override
         public void run(ApiClient client) {
-            move(
-                    client,
-                    "/dr/failover",
-                    "Make sure that the primary site is down. Messages that the mirror lacks are"
-                            + " unavailable until that site returns.");
+            move(client, "/dr/failover", () -> preview(client));
+        }
+
+        private String preview(ApiClient client) {
+            StringBuilder text = new StringBuilder("Make sure that the other site is down.");
+            for (JsonNode group : client.get("/dr/failover" + query())) {
+                text.append(" Group ").append(group.path("group").asText()).append(": ");
+                text.append(group.path("detail").asText());
+            }
+            return text.toString();
         }
     }
 
     @Command(
             name = "reseed",
             description =
-                    "Replaces a blocked mirror with a snapshot of the primary; its old data is set"
-                            + " aside.")
+                    "Replaces a blocked mirror with a snapshot of the primary; its old data is"
+                            + " quarantined.")
     static final class Reseed extends Confirmed {
         @Option(
                 names = "--site",
@@ -148,7 +162,7 @@ public final class DrCommand extends CommandGroup {
         @Override
         public void run(ApiClient client) {
             requireConfirmation(
-                    client, "The mirror cannot take over until the snapshot is installed.");
+                    client, () -> "The mirror cannot take over until the snapshot is installed.");
             JsonNode unused = client.post("/dr/reseed", Map.of("site", site, "group", group));
             printStatus(this, client);
         }

@@ -1,0 +1,20 @@
+package io.waystation.drlink;
+
+import io.waystation.spi.GroupName;
+
+/** The commands that status details, alarms and errors name. */
+final class Advice {
+    private Advice() {}
+
+    static String failover(String site, GroupName group) {
+        return "'waystation dr failover --to %s --group %s'".formatted(site, group);
+    }
+
+    static String reseed(String site, GroupName group) {
+        return "'waystation dr reseed --site %s --group %s'".formatted(site, group);
+    }
+
+    static String ifLost(String lostSite, String site, GroupName group) {
+        return "If site %s is lost, run %s".formatted(lostSite, failover(site, group));
+    }
+}

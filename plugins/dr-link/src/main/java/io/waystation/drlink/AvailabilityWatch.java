@@ -1,0 +1,39 @@
+package io.waystation.drlink;
+
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.site.SiteStatus;
+
+/** Raises an alarm on a master while no reachable site accepts writes. For one thread. */
+final class AvailabilityWatch {
+    private static final String KIND = "DR_NO_PRIMARY";
+    private static final int LEASES_BEFORE_ALARM = 3;
+    private static final long ALARM_MS = 15_000;
+
+    private final LinkContext context;
+    private long availableNs = System.nanoTime();
+
+    AvailabilityWatch(LinkContext context) {
+        this.context = context;
+    }
+
+    void step(SiteStatus own) {
+        long nowNs = System.nanoTime();
+        LinkOptions options = context.options();
+        if (!own.isMaster()
+                || own.obstacle().isEmpty()
+                || context.peer().filter(Sighting::isWritable).isPresent()) {
+            availableNs = nowNs;
+            context.group().alarms().clear(KIND, options.site());
+        } else if (nowNs - availableNs > LEASES_BEFORE_ALARM * options.limits().leaseNs()) {
+            String message =
+                    "No reachable site accepts writes: %s. See 'waystation dr status'. %s"
+                            .formatted(
+                                    own.obstacle(),
+                                    Advice.ifLost(
+                                            options.peerSite(), options.site(), context.name()));
+            context.group()
+                    .alarms()
+                    .raise(new ReplicaAlarm(KIND, options.site(), 0, message), ALARM_MS);
+        }
+    }
+}

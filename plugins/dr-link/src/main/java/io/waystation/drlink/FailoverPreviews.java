@@ -1,0 +1,64 @@
+package io.waystation.drlink;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+
+/** Describes what a failover keeps and loses, from the latest reports. Thread-safe. */
+record FailoverPreviews(LinkOptions options, Topology topology) {
+    DisasterRecovery.FailoverPreview of(GroupName group, String site) {
+        Sighting target = topology.master(site, group).orElse(null);
+        if (target == null) {
+            return new DisasterRecovery.FailoverPreview(
+                    group, site, -1, -1, topology.noMaster(site, group) + ".");
+        }
+        long position = target.status().committed().position();
+        if (target.isWritable()) {
+            return new DisasterRecovery.FailoverPreview(
+                    group, site, position, 0, "Site %s already accepts writes.".formatted(site));
+        }
+        String other = options.otherThan(site);
+        long lost = lostMessages(target, other);
+        String detail =
+                "%s What only site %s has (%s) is unavailable until that site returns, and is then quarantined there."
+                        .formatted(
+                                kept(target.status(), site, other),
+                                other,
+                                lost < 0
+                                        ? "an unknown number of messages"
+                                        : lost + " messages at the last contact");
+        return new DisasterRecovery.FailoverPreview(group, site, position, lost, detail);
+    }
+
+    private static String kept(SiteStatus target, String site, String other) {
+        if (target.committed().position() == 0) {
+            return "The copy at site %s is empty.".formatted(site);
+        }
+        String kept =
+                "Site %s keeps its log up to position %s."
+                        .formatted(site, target.committed().position());
+        return switch (target.role()) {
+            case MIRROR -> kept;
+            case STALE -> kept + " Its seeding is cancelled unless the snapshot is complete.";
+            case PRIMARY, UNLINKED, FENCED ->
+                    kept
+                            + " This log is %s of date: it lacks all that site %s wrote as its successor."
+                                    .formatted(
+                                            target.role() == SiteRole.FENCED
+                                                    ? "out"
+                                                    : "possibly out",
+                                            other);
+        };
+    }
+
+    /** Message counts can be subtracted only if one log is a prefix of the other. */
+    private long lostMessages(Sighting target, String otherSite) {
+        return topology.lastKnown(otherSite, target.group().name())
+                .filter(peer -> peer.isPrimary() && target.mirrors(peer.status().epoch()))
+                .map(peer -> peer.status().committed())
+                .filter(end -> !target.group().problem().startsWith(MirrorFetcher.DIVERGED))
+                .map(end -> Math.max(0, end.messages() - target.status().committed().messages()))
+                .orElse(-1L);
+    }
+}

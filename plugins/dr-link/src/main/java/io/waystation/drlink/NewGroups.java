@@ -1,0 +1,104 @@
+package io.waystation.drlink;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.security.SecureRandom;
+import java.util.List;
+
+/**
+ * Makes the surviving site the primary of a group that is created while the other site is lost, and
+ * keeps the witness informed of the groups that exist. Thread-safe; methods block.
+ */
+final class NewGroups {
+    private static final Logger LOG = LoggerFactory.getLogger(NewGroups.class);
+    private static final int LEASES_PER_REGISTRATION = 3;
+
+    private final LinkContext context;
+    private final long proposedLogId = new SecureRandom().nextLong();
+    private volatile long nextRegistrationNs = System.nanoTime();
+
+    NewGroups(LinkContext context) {
+        this.context = context;
+    }
+
+    /** Starts the first epoch of an empty group that no other site is known to have. */
+    void claimIfSurvivor(SiteStatus own) {
+        LinkOptions options = context.options();
+        if (!own.isMaster()
+                || own.committed().position() > 0
+                || (own.role() == SiteRole.UNLINKED && options.witness() == null)
+                || context.lastKnownPeer().isPresent()
+                || context.topology().silenceNs(options.peerSite()) <= options.limits().leaseNs()
+                || !isPrimaryOfAllLinkedGroups()) {
+            return;
+        }
+        Check.input(
+                logId() == proposedLogId,
+                "The witness knows another log of group %s. Start site %s, or if it is lost, run"
+                        + " %s",
+                context.name(),
+                options.peerSite(),
+                Advice.failover(options.site(), context.name()));
+        Workers.await(
+                context.group()
+                        .authority()
+                        .promote(new SiteAuthority.Promotion(0, proposedLogId, 1, 0)));
+        LOG.info(
+                "Site {} is the primary of the new group {}, because site {} is unreachable",
+                options.site(),
+                context.name(),
+                options.peerSite());
+    }
+
+    /** Returns whether this site has linked groups and is the primary of each. */
+    boolean isPrimaryOfAllLinkedGroups() {
+        Topology topology = context.topology();
+        List<Sighting> linked =
+                topology.groups().stream()
+                        .flatMap(
+                                group ->
+                                        topology
+                                                .lastKnown(context.options().site(), group)
+                                                .stream())
+                        .filter(replica -> replica.status().epoch().isLinked())
+                        .toList();
+        return !linked.isEmpty() && linked.stream().allMatch(Sighting::isPrimary);
+    }
+
+    /** Returns the id for an unlinked log: the one that the witness knows, or else a new one. */
+    long logId() {
+        return context.topology()
+                .witness()
+                .map(witness -> witness.assignLog(context.name(), proposedLogId, false))
+                .orElse(proposedLogId);
+    }
+
+    /** On a primary, repeats the group's log id to the witness, whose disk may be new. */
+    void register(SiteStatus own) {
+        long nowNs = System.nanoTime();
+        if (own.role() != SiteRole.PRIMARY
+                || !own.isMaster()
+                || nowNs - nextRegistrationNs < 0
+                || context.topology().failure(LinkOptions.WITNESS).isPresent()) {
+            return;
+        }
+        nextRegistrationNs = nowNs + LEASES_PER_REGISTRATION * context.options().limits().leaseNs();
+        try {
+            context.topology()
+                    .witness()
+                    .ifPresent(
+                            witness ->
+                                    witness.assignLog(context.name(), own.epoch().logId(), true));
+        } catch (WaystationException e) {
+            // A witness of an earlier release refuses this request, and also every claim.
+            LOG.debug("The witness did not record the log of group {}", context.name(), e);
+        }
+    }
+}

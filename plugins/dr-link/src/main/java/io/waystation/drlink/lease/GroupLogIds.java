@@ -1,0 +1,51 @@
+package io.waystation.drlink.lease;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The witness's record of which log belongs to which group. Leases are per log, so a site without a
+ * copy needs it to tell a new group from one that the other site writes. Each group has a file
+ * {@code group-NAME} of one line: format version and log id in hexadecimal. Thread-safe; blocks.
+ */
+public record GroupLogIds(Path directory) {
+    private static final Pattern LINE = Pattern.compile("1 (\\p{XDigit}{16})\n");
+
+    /**
+     * Durably assigns a log to a group, and returns the log that the group has afterwards.
+     *
+     * @param replaces whether an earlier assignment is replaced
+     */
+    public synchronized long assign(GroupName group, long logId, boolean replaces) {
+        Path file = directory.resolve("group-" + group.value());
+        String line = "1 " + HexFormat.of().toHexDigits(logId) + "\n";
+        try {
+            if (Files.exists(file)) {
+                String stored = new String(Files.readAllBytes(file), StandardCharsets.US_ASCII);
+                if (!replaces || stored.equals(line)) {
+                    Matcher fields = LINE.matcher(stored);
+                    Check.input(fields.matches(), "%s is damaged or has an unknown format", file);
+                    return HexFormat.fromHexDigitsToLong(fields.group(1));
+                }
+            } else if (!Files.exists(directory)) {
+                Files.createDirectories(directory);
+                DurableFiles.fsync(directory.resolve(".."));
+            }
+            DurableFiles.replace(file, line);
+            return logId;
+        } catch (IOException e) {
+            throw new WaystationException(Category.ERROR, "Cannot update " + file + ": " + e, e);
+        }
+    }
+}

@@ -1,0 +1,328 @@
+package io.waystation.simulation.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.log.Lineage;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+import io.waystation.store.lmdb.backup.Backup;
+import io.waystation.wire.ResponseCode;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** A linked site returns with an earlier state, from a backup or on rolled-back disks. */
+class SiteRestoreTest {
+    private static final GroupName GROUP = LinkedSite.GROUP;
+    private static final long GAP = 1L << 44;
+
+    @TempDir Path directory;
+
+    @Test
+    void whatARestoredPrimaryAcknowledgedIsQuarantinedBeforeFinalization() throws Exception {
+        whatARestoredPrimaryAcknowledgedIsQuarantined(2, 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,0", "2," + GAP, "3," + GAP})
+    @Tag("full")
+    void whatARestoredPrimaryAcknowledgedIsQuarantined(int level, long gap) throws Exception {
+        try (TwoSites sites = start("single", "single", level)) {
+            Map<Long, String> expected = sites.a.send("backed up", 5);
+            Backup backup = sites.a.backUp("backup");
+            expected.putAll(sites.a.send("first", 20));
+            sites.awaitMirrored();
+
+            sites.a.stop();
+            sites.a.restore(backup, gap);
+            sites.a.start();
+
+            assertFailoverKeepsBothHistories(sites, expected);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"single,sync,2", "raft,single,3"})
+    @Tag("full")
+    void whatARolledBackPrimaryAcknowledgedIsQuarantined(String atA, String atB, int level)
+            throws Exception {
+        try (TwoSites sites = start(atA, atB, level)) {
+            Map<Long, String> expected = sites.a.send("copied", 5);
+            sites.awaitMirrored();
+            sites.a.stop();
+            for (NodeId node : sites.a.nodes) {
+                copy(directory.resolve(node.value()), directory.resolve(node + "-copy"));
+            }
+            sites.a.start();
+            expected.putAll(sites.a.send("first", 20));
+            sites.awaitMirrored();
+
+            sites.a.stop();
+            for (NodeId node : sites.a.nodes) {
+                Files.move(directory.resolve(node.value()), directory.resolve(node + "-lost"));
+                Files.move(directory.resolve(node + "-copy"), directory.resolve(node.value()));
+            }
+            sites.a.start();
+
+            assertFailoverKeepsBothHistories(sites, expected);
+        }
+    }
+
+    /** The new messages are as long as the lost ones, so records end at the same positions. */
+    private static void assertFailoverKeepsBothHistories(TwoSites sites, Map<Long, String> expected)
+            throws Exception {
+        Map<Long, String> second = sites.a.send("again", 30);
+        sites.await("the advice", () -> sites.b.state().detail().contains("fail over"));
+        sites.a.stop();
+        sites.b.link().failover(GROUP, "b");
+        Map<Long, String> later = sites.b.send("later", 1);
+        expected.putAll(later);
+        sites.a.start();
+        sites.awaitMirrored();
+
+        assertEquals(expected, sites.b.read());
+        for (NodeId node : sites.a.nodes) {
+            assertEquals(30, sites.a.quarantined(node));
+            assertEquals(List.of(), sites.a.retained(node), "the rest is proven to be at b");
+        }
+        assertTrue(Collections.min(later.keySet()) > Collections.max(second.keySet()) + GAP / 2);
+    }
+
+    @Test
+    void aRestoreFromBeforeTwoSwitchoversIsKeptByAReseed() throws Exception {
+        aRestoreFromAnEarlierEpochIsKeptByAReseed(false, 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,3", "true,2"})
+    @Tag("full")
+    void aRestoreFromAnEarlierEpochIsKeptByAReseed(boolean hasWitness, int level) throws Exception {
+        try (TwoSites sites = create("single", "single", level)) {
+            if (hasWitness) {
+                sites.addWitness();
+            }
+            sites.start();
+            Map<Long, String> expected = sites.a.send("backed up", 5);
+            Backup backup = sites.a.backUp("backup");
+            sites.a.link().switchover(GROUP, "b");
+            Map<Long, String> undone = sites.b.send("undone", 3);
+            sites.a.link().switchover(GROUP, "a");
+            sites.awaitMirrored();
+
+            sites.b.stop();
+            sites.a.stop();
+            sites.a.restore(backup, 0);
+            sites.a.start();
+            sites.b.start();
+            sites.await("the fence", () -> sites.a.status().role() == SiteRole.FENCED);
+            sites.await("the link", () -> sites.a.state().state().equals("blocked"));
+            String advice = sites.a.state().detail();
+            sites.a.link().reseed(GROUP, "b");
+
+            assertTrue(advice.contains("dr failover --to a"), advice);
+            assertEquals(ResponseCode.SUCCESS, sites.a.trySend("writable").code());
+            sites.awaitMirrored();
+            Map<Long, String> read = sites.a.read();
+            assertTrue(Collections.max(read.keySet()) > Collections.max(undone.keySet()));
+            expected.put(Collections.max(read.keySet()), "writable");
+            assertEquals(expected, read);
+            assertEquals(undone.size(), sites.b.quarantined(sites.b.master()));
+            sites.a.link().switchover(GROUP, "b");
+            assertEquals(expected, sites.b.read());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aBackupFromBeforeTheLinkDoesNotWriteBesideAPromotedMirror() throws Exception {
+        try (TwoSites sites = create("single", "single", 3)) {
+            sites.a.setup = SiteSetup.NONE;
+            sites.a.startBrokers();
+            sites.a.send("before the link", 3);
+            Backup backup = sites.a.backUp("backup");
+            sites.a.stop();
+            sites.addWitness();
+            sites.start();
+            sites.a.stop();
+            sites.b.send("promoted", 1);
+
+            sites.cut("a", "b");
+            sites.a.restore(backup, 0);
+            sites.a.setup = new SiteSetup("a", "a", true, 0, true);
+            sites.a.start();
+            assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, sites.a.trySend("split").code());
+
+            sites.b.stop();
+            sites.a.link().failover(GROUP, "a");
+            assertEquals(ResponseCode.SUCCESS, sites.a.trySend("promoted").code());
+            sites.heal();
+            sites.b.start();
+            sites.awaitMirrored();
+            assertEquals(1, sites.b.quarantined(sites.b.master()));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aSiteThatIsRestoredAfterAFailoverBecomesTheMirror() throws Exception {
+        try (TwoSites sites = start("single", "single", 3)) {
+            Map<Long, String> expected = sites.a.send("backed up", 5);
+            Backup backup = sites.a.backUp("backup");
+            expected.putAll(sites.a.send("mirrored", 5));
+            sites.awaitMirrored();
+            sites.a.stop();
+            sites.b.link().failover(GROUP, "b");
+
+            sites.a.restore(backup, 0);
+            sites.a.start();
+            sites.awaitMirrored();
+
+            sites.a.link().switchover(GROUP, "a");
+            assertEquals(expected, sites.a.read());
+            assertEquals(List.of(), sites.a.retained(sites.a.master()));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aTailThatExceedsTheQuarantineLimitIsRetainedWithItsStore() throws Exception {
+        try (TwoSites sites = create("single", "single", 3)) {
+            sites.a.quarantineBytesMax = 1_000;
+            sites.start();
+            sites.a.stopLinks();
+            sites.b.link().failover(GROUP, "b");
+            sites.a.send("only at a", 20);
+
+            sites.a.startLinks();
+            sites.awaitMirrored();
+
+            assertEquals(0, sites.a.quarantined(sites.a.master()));
+            assertEquals(1, sites.a.retained(sites.a.master()).size());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aReseedEndsOneOfTwoPrimariesWithUnrelatedLogs() throws Exception {
+        try (TwoSites sites = start("single", "single", 3)) {
+            Map<Long, String> expected = sites.a.send("kept", 3);
+            sites.awaitMirrored();
+            sites.b.stop();
+            sites.a.stop();
+            Files.move(directory.resolve("a1"), directory.resolve("lost"));
+            sites.a.start();
+            sites.a.master();
+            sites.a.link().failover(GROUP, "a");
+            sites.a.send("in a new log", 2);
+            sites.b.start();
+            sites.b.master();
+            sites.b.link().failover(GROUP, "b");
+            sites.await("the advice", () -> sites.a.state().detail().contains("reseed --site a"));
+
+            sites.a.link().reseed(GROUP, "a");
+            sites.awaitMirrored();
+
+            assertEquals(expected, sites.b.read());
+            assertEquals(1, sites.a.retained(sites.a.master()).size());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aStoreIsRetainedIfThePrimaryIsRestoredWhileItIsSeeded() throws Exception {
+        try (TwoSites sites = start("single", "single", 3)) {
+            sites.a.send("backed up", 5);
+            Backup backup = sites.a.backUp("backup");
+            sites.a.send("only in the mirror's old store", 5);
+            sites.awaitMirrored();
+            sites.b.stopLinks();
+            SiteStatus mirror = sites.b.status();
+            sites.b
+                    .replica(sites.b.master())
+                    .authority()
+                    .invalidate(mirror.epoch(), mirror.committed().position())
+                    .get();
+
+            sites.a.stop();
+            sites.a.restore(backup, 0);
+            sites.a.start();
+            sites.b.startLinks();
+            sites.awaitMirrored();
+
+            assertEquals(1, sites.b.retained(sites.b.master()).size());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aLinkedLogGetsALineageOnlyOnceBothSitesAreFinalized() throws Exception {
+        try (TwoSites sites = create("single", "single", 2)) {
+            sites.start();
+            sites.a.send("level 2", 1);
+            sites.a.stop();
+            sites.a.features = ClusterFeatures.latest();
+            sites.a.start();
+            sites.a.send("the mirror is at level 2", 1);
+            assertTrue(lineage(sites.a).epochs().isEmpty());
+
+            sites.b.stop();
+            sites.b.features = ClusterFeatures.latest();
+            sites.b.start();
+            sites.await(
+                    "an epoch",
+                    () -> {
+                        sites.a.send("level 3", 1);
+                        return !lineage(sites.a).epochs().isEmpty();
+                    });
+            sites.awaitMirrored();
+            sites.b.stop();
+            sites.b.start();
+
+            assertEquals(lineage(sites.a), lineage(sites.b));
+            assertFalse(lineage(sites.b).epochs().isEmpty());
+        }
+    }
+
+    private static Lineage lineage(LinkedSite site) {
+        return site.replica(site.master()).source().lineage();
+    }
+
+    private TwoSites create(String atA, String atB, int level) throws IOException {
+        TwoSites sites = new TwoSites(directory, atA, atB);
+        sites.a.features = ClusterFeatures.fixed(new FeatureLevel(level), null);
+        sites.b.features = sites.a.features;
+        return sites;
+    }
+
+    private TwoSites start(String atA, String atB, int level) throws IOException {
+        TwoSites sites = create(atA, atB, level);
+        sites.start();
+        return sites;
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> paths = Files.walk(from)) {
+            for (Path path : paths.toList()) {
+                Files.copy(path, to.resolve(from.relativize(path)));
+            }
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package io.waystation.simulation.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.drlink.LinkOptions;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteGroup;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.wire.ResponseCode;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+
+/** The last remaining site becomes writable, whatever role it had. */
+class SiteTakeoverTest {
+    private static final GroupName GROUP = LinkedSite.GROUP;
+    private static final GroupName ADDED = new GroupName("g2");
+
+    @TempDir Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"single", "sync"})
+    @Tag("full")
+    void anOldPrimaryReplacesItsLostSuccessorWithAWitness(String strategy) throws Exception {
+        try (TwoSites sites = new TwoSites(directory, strategy, "single")) {
+            sites.addWitness();
+            sites.start();
+            Map<Long, String> expected = sites.a.send("mirrored", 5);
+            sites.awaitMirrored();
+            sites.a.stop();
+            Map<Long, String> onlyAtB = sites.b.send("only at b", 4);
+            sites.b.stop();
+            sites.a.setup = new SiteSetup("a", "a", true, 0, true);
+            sites.a.start();
+            sites.await("the advice", () -> sites.a.state().detail().contains("failover --to a"));
+            DisasterRecovery.FailoverPreview preview = sites.a.link().previewFailover(GROUP, "a");
+            assertEquals(sites.a.status().committed().position(), preview.position());
+            assertEquals(-1, preview.lostMessages());
+            assertTrue(preview.detail().contains("lacks all that site b wrote"), preview.detail());
+
+            assertTrue(sites.a.link().failover(GROUP, "a").changed());
+
+            assertReplacesB(sites, expected, onlyAtB);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void anOldPrimaryReplacesItsLostSuccessorWithoutAWitness() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
+            sites.start();
+            Map<Long, String> expected = sites.a.send("mirrored", 5);
+            sites.awaitMirrored();
+            sites.a.stop();
+            sites.b.link().failover(GROUP, "b");
+            Map<Long, String> onlyAtB = sites.b.send("only at b", 4);
+            sites.b.stop();
+            sites.a.start();
+            sites.a.master();
+
+            assertTrue(sites.a.link().failover(GROUP, "a").changed());
+
+            assertReplacesB(sites, expected, onlyAtB);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void anOldPrimaryIsNotPromotedWhileItsSuccessorHoldsTheLease() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
+            sites.addWitness();
+            sites.start();
+            sites.a.stop();
+            sites.b.send("promoted", 1);
+            sites.cut("a", "b");
+            sites.a.start();
+            sites.a.master();
+
+            WaystationException refusal =
+                    assertThrows(
+                            WaystationException.class, () -> sites.a.link().failover(GROUP, "a"));
+
+            assertTrue(refusal.getMessage().contains("lease has not expired"), refusal::toString);
+            assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, sites.a.trySend("refused").code());
+            assertEquals(ResponseCode.SUCCESS, sites.b.trySend("unharmed").code());
+            assertTrue(sites.a.alarms().contains("DR_NO_PRIMARY"));
+            assertTrue(sites.a.state().detail().contains("dr failover --to a"), sites.a::toString);
+        }
+    }
+
+    @Test
+    void aCopyThatIsBeingReseededCanBePromoted() throws Exception {
+        aCopyThatIsBeingReseededCanBePromoted("single", false);
+    }
+
+    @Test
+    @Tag("full")
+    void aReplicatedCopyThatIsBeingReseededCanBePromotedWithAWitness() throws Exception {
+        aCopyThatIsBeingReseededCanBePromoted("raft", true);
+    }
+
+    private void aCopyThatIsBeingReseededCanBePromoted(String strategy, boolean hasWitness)
+            throws Exception {
+        try (TwoSites sites = new TwoSites(directory, strategy, "single")) {
+            if (hasWitness) {
+                sites.addWitness();
+            }
+            sites.start();
+            Map<Long, String> expected = sites.a.send("mirrored", 5);
+            sites.awaitMirrored();
+            sites.cut("a", "b");
+            expected.putAll(sites.a.send("only at a", 2));
+            sites.a.stop();
+            sites.b.link().failover(GROUP, "b");
+            Map<Long, String> onlyAtB = sites.b.send("only at b", 4);
+            sites.heal();
+            LinkOptions.Limits unlimited = sites.limits;
+            sites.limits =
+                    new LinkOptions.Limits(
+                            256 << 20, LinkOptions.LagAction.ALARM, 100, TwoSites.LEASE_NS);
+            sites.a.start();
+            sites.await("the seeding", () -> sites.a.status().role() == SiteRole.STALE);
+            sites.b.stop();
+
+            assertTrue(sites.a.link().failover(GROUP, "a").changed());
+
+            sites.limits = unlimited;
+            assertReplacesB(sites, expected, onlyAtB);
+        }
+    }
+
+    private static void assertReplacesB(
+            TwoSites sites, Map<Long, String> expected, Map<Long, String> onlyAtB)
+            throws Exception {
+        assertEquals(ResponseCode.SUCCESS, sites.a.trySend("promoted").code());
+        Map<Long, String> read = sites.a.read();
+        long offset = Collections.max(read.keySet());
+        expected.put(offset, "promoted");
+        assertEquals(expected, read);
+        assertTrue(offset > Collections.max(onlyAtB.keySet()) + (1L << 43), "offsets are unique");
+        assertFalse(sites.a.link().failover(GROUP, "a").changed());
+
+        sites.b.start();
+        sites.awaitMirrored();
+        assertEquals(SiteRole.MIRROR, sites.b.status().role());
+        assertEquals(onlyAtB.size(), sites.b.quarantined(sites.b.master()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("full")
+    void aGroupThatTheSurvivingSiteCreatesIsWritableAndLaterMirrored(boolean hasWitness)
+            throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
+            if (hasWitness) {
+                sites.addWitness();
+            }
+            sites.start();
+            sites.a.stop();
+            sites.b.link().failover(GROUP, "b");
+
+            SiteGroup added = sites.b.addGroup(ADDED);
+
+            sites.await("a send to the new group", () -> send(added) == ResponseCode.SUCCESS);
+            sites.a.start();
+            SiteGroup mirror = sites.a.addGroup(ADDED);
+            sites.await("the mirror", () -> isMirrored(added, mirror));
+            assertEquals(SiteRole.MIRROR, mirror.status().orElseThrow().role());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aLostCopyIsNotMistakenForANewGroupWithAWitness() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
+            sites.addWitness();
+            sites.start();
+            SiteGroup primary = sites.a.addGroup(ADDED);
+            SiteGroup mirror = sites.b.addGroup(ADDED);
+            sites.await("a send to the new group", () -> send(primary) == ResponseCode.SUCCESS);
+            sites.await("the mirror", () -> isMirrored(primary, mirror));
+            sites.a.link().switchover(GROUP, "b");
+            // Restarted, the link at a has not seen b as a primary, and does not take over.
+            sites.a.stopLinks();
+            sites.cut("a", "b");
+            sites.a.startLinks();
+            sites.b.stop();
+            Files.move(directory.resolve("b1/g2"), directory.resolve("lost"));
+            sites.b.start();
+
+            SiteGroup empty = sites.b.addGroup(ADDED);
+
+            sites.await(
+                    "the refusal",
+                    () ->
+                            sites.b.link().status().stream()
+                                    .map(DisasterRecovery.LinkState::detail)
+                                    .anyMatch(detail -> detail.contains("The witness knows")));
+            assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, send(empty));
+            sites.await("a send at a", () -> send(primary) == ResponseCode.SUCCESS);
+        }
+    }
+
+    private static boolean isMirrored(SiteGroup primary, SiteGroup mirror) {
+        return primary.status()
+                .map(status -> status.committed())
+                .equals(mirror.status().map(status -> status.committed()));
+    }
+
+    private static int send(SiteGroup replica) throws Exception {
+        try (RawClient client = new RawClient(replica.status().orElseThrow().address())) {
+            return client.send(TwoSites.TOPIC, "message").code();
+        }
+    }
+}
