@@ -11,7 +11,7 @@ public interface BackupProgress {
      * Reports progress.
      *
      * @param bytes the bytes copied so far
-     * @param bytesTotal the total to copy
+     * @param bytesTotal the total to copy; 0 while the data is being verified
      */
     void copied(long bytes, long bytesTotal);
 }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * What one replica keeps of its group: the log, the messages indexed from its committed part, and
@@ -66,7 +67,9 @@ public interface GroupStore extends AutoCloseable {
 
     /**
      * Writes a consistent snapshot to a new directory while reads and writes continue. The
-     * directory can be opened as a store. Blocks until it is durable.
+     * directory can be opened as a store. Verifies all data first, and blocks until it is durable.
+     *
+     * @throws StoreDamagedException if the store is damaged
      */
     void snapshot(Path folder);
 
@@ -94,6 +97,22 @@ public interface GroupStore extends AutoCloseable {
     /** Starts a pass over the checksums of the data that is stored now. */
     default StoreScrub scrub() {
         return () -> StoreScrub.DONE;
+    }
+
+    /**
+     * Returns the damage that any operation has found. It is remembered across restarts, until a
+     * complete {@linkplain #scrub scrub} finds none. Does not block.
+     */
+    default Optional<StoreDamage> damage() {
+        return Optional.empty();
+    }
+
+    /**
+     * Makes running and future snapshots, backups and scrubs fail with {@code RETRY} instead of
+     * verifying more data, so that closing need not wait for them. Does not block.
+     */
+    default void cancelVerification() {
+        // For a store that verifies nothing.
     }
 
     /** Flushes and closes the store. */

@@ -15,7 +15,8 @@ public interface GroupStoreProvider {
      * Opens or creates a group's store, recovering after a crash. Blocks.
      *
      * @throws WaystationException {@code ERROR} if another process has it open; {@code FATAL} if it
-     *     is corrupt, with the file and the remedy
+     *     cannot be read
+     * @throws StoreDamagedException if a file that it needs is missing or damaged
      */
     GroupStore open(GroupName group, Path folder);
 

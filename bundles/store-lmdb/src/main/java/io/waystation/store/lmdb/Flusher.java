@@ -42,6 +42,10 @@ final class Flusher implements Runnable {
     private boolean isGenerationReady;
     private boolean isStopped;
     private volatile boolean isDiskFull;
+
+    /** An environment could not be reopened, so not even closing may write. Guarded by writing. */
+    private boolean isUnusable;
+
     private volatile @Nullable WaystationException broken;
 
     Flusher(
@@ -130,6 +134,9 @@ final class Flusher implements Runnable {
     private boolean flushOldest(boolean evenIfNotFull) {
         writing.lock();
         try {
+            if (isUnusable) {
+                return false;
+            }
             Generation generation = indexer.oldest(evenIfNotFull);
             if (generation != null) {
                 flush(generation);
@@ -140,18 +147,30 @@ final class Flusher implements Runnable {
             }
             return true;
         } catch (RuntimeException failed) {
-            if (Failures.canBeTriedAgain(failed)) {
+            if (Failures.isDamage(failed)) {
+                giveUp(
+                        sources.health()
+                                .damaged(
+                                        "LMDB found damage while writing the "
+                                                + this
+                                                + ": "
+                                                + failed.getMessage()));
+            } else if (Failures.canBeTriedAgain(failed)) {
                 noteFailure(failed);
-                return false;
+            } else {
+                giveUp(failed);
             }
-            log.error("{} stopped after a fatal error", this, failed);
-            broken =
-                    new WaystationException(
-                            Category.FATAL, "The store can no longer be written", failed);
             return false;
         } finally {
             writing.unlock();
         }
+    }
+
+    private void giveUp(RuntimeException failed) {
+        log.error("{} stopped after a fatal error", this, failed);
+        broken =
+                new WaystationException(
+                        Category.FATAL, "The store can no longer be written", failed);
     }
 
     private void noteFailure(RuntimeException failed) {
@@ -163,8 +182,13 @@ final class Flusher implements Runnable {
         }
         isDiskFull = isFull;
         if (Failures.mustReopen(failed)) {
-            sources.segments().reopen();
-            state.reopen();
+            try {
+                sources.segments().reopen();
+                state.reopen();
+            } catch (RuntimeException stillFailing) {
+                isUnusable = true;
+                giveUp(stillFailing);
+            }
         }
     }
 

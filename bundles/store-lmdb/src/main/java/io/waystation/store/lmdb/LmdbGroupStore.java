@@ -13,17 +13,21 @@ import io.waystation.spi.store.MessageFinder;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.spi.store.StateChanges;
 import io.waystation.spi.store.StateTable;
+import io.waystation.spi.store.StoreDamage;
+import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.spi.store.StoreScrub;
 import io.waystation.spi.store.StoreStatus;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.BackupBase;
 import io.waystation.store.lmdb.backup.BackupWriter;
 import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.index.Holes;
 import io.waystation.store.lmdb.index.Progress;
 import io.waystation.store.lmdb.journal.ChannelFiles;
 import io.waystation.store.lmdb.journal.Journal;
 import io.waystation.store.lmdb.journal.JournalSettings;
+import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.Segments;
 import io.waystation.store.lmdb.segment.StoredEnd;
 import io.waystation.store.lmdb.state.LmdbStateTable;
@@ -38,11 +42,13 @@ import org.slf4j.LoggerFactory;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /**
  * A group's store: wires journal, tail, segments and state. Its threads: one that takes what was
@@ -81,20 +87,25 @@ final class LmdbGroupStore implements GroupStore {
     private final Thread flushThread;
     private final ScheduledThreadPoolExecutor journalExecutor;
     private final ScheduledThreadPoolExecutor upkeepExecutor;
+    private final CopyVerifier copyVerifier = new CopyVerifier(this, System::nanoTime);
     private final AtomicBoolean isBackedUp = new AtomicBoolean();
+    private volatile boolean isVerificationCancelled;
     private boolean isClosed;
 
     private LmdbGroupStore(
             GroupName group,
             Path folder,
             FolderLock lock,
-            StateEnvironment stateEnvironment,
             StoreSettings settings,
             JournalOpener journalOpener,
             Deque<Runnable> cleanups) {
         this.folder = folder;
         this.lock = lock;
-        this.stateEnvironment = stateEnvironment;
+        StoreHealth health = StoreHealth.open(folder);
+        cleanups.push(health::close);
+        this.stateEnvironment =
+                StateEnvironment.open(folder.resolve("state"), settings.stateBytesMax(), health);
+        cleanups.push(stateEnvironment::close);
         this.journalExecutor = executor("store-" + group + "-journal");
         this.upkeepExecutor = executor("store-" + group + "-segments");
         cleanups.push(journalExecutor::shutdown);
@@ -109,9 +120,10 @@ final class LmdbGroupStore implements GroupStore {
                         folder.resolve(SEGMENTS),
                         settings.segmentBytes(),
                         stateEnvironment.segments(),
-                        meta.end());
+                        meta.end(),
+                        health);
         cleanups.push(segments::close);
-        checkJournal(segments.end());
+        checkComplete(meta, segments, health);
         Journal journal =
                 journalOpener.open(folder.resolve(JOURNAL), settings.journal(), journalExecutor);
         cleanups.push(journal::abandon);
@@ -125,7 +137,8 @@ final class LmdbGroupStore implements GroupStore {
                         segments,
                         journal,
                         progress,
-                        holes);
+                        holes,
+                        health);
         cleanups.push(sources.tail()::close);
         this.indexer =
                 new Indexer(progress, holes, state, queues, this::newQueue, settings.lmdbBytes());
@@ -154,16 +167,21 @@ final class LmdbGroupStore implements GroupStore {
         start(settings);
     }
 
-    /** Without its journal a store may lack the newest that was acknowledged. */
-    private void checkJournal(StoredEnd end) {
+    /** Fails if the state, the segments or the journal lack what the others rely on. */
+    private void checkComplete(StateMeta state, Segments segments, StoreHealth health) {
+        long stored = segments.end().index();
+        Segment[] all = segments.all();
+        if (stored < state.end().index()) {
+            throw health.damaged(
+                    "The segments in " + folder + " end at frame " + stored + ", before the state");
+        }
+        if (all.length > 0 && all[0].row().firstIndex() > state.end().index() + 1) {
+            throw health.damaged(
+                    folder.resolve("state") + " is missing or older than the first segment");
+        }
         Path journal = folder.resolve(JOURNAL);
-        if (end.index() > 0 && Folders.list(journal).isEmpty() && !Snapshot.isIn(folder)) {
-            throw new WaystationException(
-                    Category.FATAL,
-                    journal
-                            + " is missing, and with it the newest messages. Nothing was changed:"
-                            + " put it back, or restore the store from a snapshot or from another"
-                            + " replica");
+        if (stored > 0 && Folders.list(journal).isEmpty() && !Snapshot.isIn(folder)) {
+            throw health.damaged(journal + " is missing, and with it the newest messages");
         }
     }
 
@@ -181,32 +199,16 @@ final class LmdbGroupStore implements GroupStore {
             GroupName group, Path folder, StoreSettings settings, JournalOpener journalOpener) {
         Backup.checkRestored(folder);
         FolderLock lock = FolderLock.take(folder);
-        try {
-            StateEnvironment state =
-                    StateEnvironment.open(folder.resolve("state"), settings.stateBytesMax());
-            return open(group, folder, lock, state, settings, journalOpener);
-        } catch (RuntimeException failed) {
-            lock.close();
-            throw failed;
-        }
-    }
-
-    private static LmdbGroupStore open(
-            GroupName group,
-            Path folder,
-            FolderLock lock,
-            StateEnvironment state,
-            StoreSettings settings,
-            JournalOpener journalOpener) {
         // A failed attempt is repeated in the same process, so it must leave nothing open.
         Deque<Runnable> cleanups = new ArrayDeque<>();
+        cleanups.push(lock::close);
         try {
-            return new LmdbGroupStore(
-                    group, folder, lock, state, settings, journalOpener, cleanups);
+            return new LmdbGroupStore(group, folder, lock, settings, journalOpener, cleanups);
         } catch (RuntimeException failed) {
             cleanups.forEach(Runnable::run);
-            state.close();
-            throw failed;
+            throw failed instanceof StoreDamagedException
+                    ? new StoreDamagedException(Category.FATAL, String.valueOf(failed.getMessage()))
+                    : failed;
         }
     }
 
@@ -313,9 +315,24 @@ final class LmdbGroupStore implements GroupStore {
         return !sources.journal().hasFsyncFailed();
     }
 
-    /** Closing waits for it. */
     @Override
-    public synchronized void snapshot(Path target) {
+    public Optional<StoreDamage> damage() {
+        return sources.health().damage();
+    }
+
+    @Override
+    public void cancelVerification() {
+        isVerificationCancelled = true;
+    }
+
+    @Override
+    public void snapshot(Path target) {
+        copyVerifier.verify();
+        writeSnapshot(target);
+    }
+
+    /** Closing waits for it. */
+    private synchronized void writeSnapshot(Path target) {
         requireOpen();
         if (!flusher.flushAll()) {
             throw new WaystationException(
@@ -326,8 +343,16 @@ final class LmdbGroupStore implements GroupStore {
 
     @Override
     public StoreScrub scrub() {
-        StoreScrub pass = new ScrubPass(sources.segments(), stateEnvironment);
+        return scrub(segment -> true);
+    }
+
+    private StoreScrub scrub(Predicate<Segment> segments) {
+        StoreScrub pass = new ScrubPass(sources, stateEnvironment, segments);
         return () -> {
+            if (isVerificationCancelled) {
+                throw new WaystationException(
+                        Category.RETRY, "The store in " + folder + " is closing");
+            }
             synchronized (this) {
                 requireOpen();
                 return pass.step();
@@ -361,7 +386,11 @@ final class LmdbGroupStore implements GroupStore {
         Path copied = folder.resolve(BACKUP);
         try {
             Snapshot.remove(copied);
-            snapshot(copied);
+            StoreScrub pass = scrub(segment -> !base.shares(folder, segment.file()));
+            while (pass.step() != StoreScrub.DONE) {
+                progress.copied(0, 0);
+            }
+            writeSnapshot(copied);
             return new BackupWriter(copied, target, base, progress).write(origin);
         } finally {
             Snapshot.remove(copied);
@@ -386,6 +415,7 @@ final class LmdbGroupStore implements GroupStore {
             upkeep.alone(() -> sources.segments().reset(end));
             stateEnvironment.reset(new StateMeta(end, nextPosition, false));
             indexer.reset(end.index(), end.position());
+            damage().ifPresent(sources.health()::verified);
         } finally {
             flusher.writing().unlock();
         }
@@ -412,6 +442,7 @@ final class LmdbGroupStore implements GroupStore {
         try {
             sources.journal().close();
         } finally {
+            sources.health().close();
             sources.segments().close();
             stateEnvironment.close();
             sources.tail().close();

@@ -164,7 +164,7 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
                 frame =
                         index <= sources.segments().end().index()
                                 ? readSegment(index)
-                                : sources.journal().read(index);
+                                : sources.readJournal(index);
             }
             if (frame != null) {
                 return frame;
@@ -191,7 +191,11 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
     private @Nullable LogFrame readSegment(long index) {
         Segment segment = sources.segments().atIndex(index);
         try (SegmentView view = segment == null ? null : segment.read()) {
-            return view == null ? null : view.frame(index);
+            LogFrame frame = view == null ? null : view.frame(index);
+            if (view != null && frame == null) {
+                throw view.segment().damaged("frame " + index + " is missing");
+            }
+            return frame;
         }
     }
 
@@ -217,7 +221,7 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
 
     private long indexInJournal(long position) {
         long index = sources.journal().indexOf(position);
-        LogFrame frame = index < 0 ? null : sources.journal().read(index);
+        LogFrame frame = index < 0 ? null : sources.readJournal(index);
         return frame != null && frame.covers(position) ? index : -1;
     }
 
@@ -259,7 +263,7 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
     }
 
     private void visit(long index, Visitor visitor) {
-        LogFrame frame = sources.journal().read(index);
+        LogFrame frame = sources.readJournal(index);
         if (frame == null) {
             throw new IllegalStateException("frame " + index + " is not in the journal");
         }
@@ -278,17 +282,23 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
             sources.journal().reset(end.index() + 1, end.position());
             return;
         }
-        Check.input(
-                journal.firstIndex() <= end.index() + 1,
-                "the journal starts at frame %s, but the segments end at %s: restore the store",
-                journal.firstIndex(),
-                end.index());
+        if (journal.firstIndex() > end.index() + 1) {
+            throw sources.health()
+                    .damaged(
+                            "The journal starts at frame "
+                                    + journal.firstIndex()
+                                    + ", but the segments end at "
+                                    + end.index());
+        }
         if (journal.lastIndex() == end.index()) {
-            Check.input(
-                    journal.endPosition() == end.position(),
-                    "the journal ends at position %s, the segments at %s: restore the store",
-                    journal.endPosition(),
-                    end.position());
+            if (journal.endPosition() != end.position()) {
+                throw sources.health()
+                        .damaged(
+                                "The journal ends at position "
+                                        + journal.endPosition()
+                                        + ", but the segments at "
+                                        + end.position());
+            }
             return;
         }
         long[] position = {end.position()};

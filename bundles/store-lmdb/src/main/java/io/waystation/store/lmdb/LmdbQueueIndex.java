@@ -2,10 +2,10 @@ package io.waystation.store.lmdb;
 
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.store.MessageSink;
 import io.waystation.spi.store.QueueIndex;
+import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.index.QueueRun;
 import io.waystation.store.lmdb.index.Run;
 import io.waystation.store.lmdb.segment.Segment;
@@ -140,7 +140,13 @@ final class LmdbQueueIndex implements QueueIndex {
                 && (known.offset < known.nextOffset || known.nextOffset == next)) {
             return known.offset;
         }
-        long found = offsetFrom(trimmed, next);
+        long found;
+        try {
+            found = offsetFrom(trimmed, next);
+        } catch (StoreDamagedException recorded) {
+            // A lower bound skips nothing, and keeps the rest of the queue readable.
+            found = known == null ? 0 : known.offset;
+        }
         minimum = new Minimum(trimmed, found, next);
         return found;
     }
@@ -355,13 +361,13 @@ final class LmdbQueueIndex implements QueueIndex {
         }
 
         private WaystationException missing(long offset) {
-            return new WaystationException(
-                    Category.ERROR,
-                    "The index of queue "
-                            + Long.toHexString(queue)
-                            + " is damaged: its message "
-                            + offset
-                            + " is missing; restore the store from a backup or another replica");
+            return sources.health()
+                    .damaged(
+                            "The index of queue "
+                                    + Long.toHexString(queue)
+                                    + " is damaged: its message "
+                                    + offset
+                                    + " is missing");
         }
 
         @Override

@@ -1,10 +1,10 @@
 package io.waystation.store.lmdb;
 
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.SegmentView;
 import io.waystation.store.lmdb.segment.SegmentView.Chunk;
@@ -109,7 +109,7 @@ final class LogReader implements AutoCloseable {
 
     private boolean seekJournal(long position) {
         long index = sources.journal().indexOf(position);
-        LogFrame frame = index < 0 ? null : sources.journal().read(index);
+        LogFrame frame = index < 0 ? null : sources.readJournal(index);
         if (frame == null || !frame.covers(position)) {
             return false;
         }
@@ -270,6 +270,29 @@ final class LogReader implements AutoCloseable {
 
     /** The run of a queue in LMDB that covers an offset, or else the first behind it, or null. */
     @Nullable StoredRun runFrom(long queue, long offset, @Nullable Segment hint) {
+        try {
+            return searchRun(queue, offset, hint);
+        } catch (StoreDamagedException damaged) {
+            // Damage in one segment must not hide a run that another one has.
+            for (Segment segment : sources.segments().all()) {
+                StoredRun run = intactRunAt(segment, queue, offset);
+                if (run != null && offset < run.endOffset()) {
+                    return run;
+                }
+            }
+            throw damaged;
+        }
+    }
+
+    private @Nullable StoredRun intactRunAt(Segment segment, long queue, long offset) {
+        try {
+            return runAt(segment, queue, offset);
+        } catch (StoreDamagedException recorded) {
+            return null;
+        }
+    }
+
+    private @Nullable StoredRun searchRun(long queue, long offset, @Nullable Segment hint) {
         Segment[] all = sources.segments().all();
         StoredRun candidate = null;
         StoredRun hinted = hint == null ? null : runAt(hint, queue, offset);
@@ -312,12 +335,11 @@ final class LogReader implements AutoCloseable {
 
     private WaystationException damaged(long position) {
         Segment segment = sources.segments().at(position);
-        return new WaystationException(
-                Category.ERROR,
-                "The log is damaged at position "
-                        + position
-                        + (segment == null ? "" : ", in segment " + segment)
-                        + ": restore it from a backup or another replica");
+        return sources.health()
+                .damaged(
+                        "The log is damaged at position "
+                                + position
+                                + (segment == null ? "" : ", in segment " + segment));
     }
 
     private void releaseBlock() {

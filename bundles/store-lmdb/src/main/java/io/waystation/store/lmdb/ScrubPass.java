@@ -1,32 +1,63 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.spi.store.StoreDamage;
+import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.spi.store.StoreScrub;
+import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.SegmentScrub;
-import io.waystation.store.lmdb.segment.Segments;
 import io.waystation.store.lmdb.state.StateEnvironment;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Predicate;
 
-/** Verifies the state and then each segment, oldest first. Not thread-safe. */
+/**
+ * Verifies the state and then each segment, oldest first. After damage it continues with the next
+ * file, so that all invalid pages are isolated, and fails at the end. Not thread-safe.
+ */
 final class ScrubPass implements StoreScrub {
     private final Deque<StoreScrub> parts = new ArrayDeque<>();
+    private final StoreHealth health;
 
-    ScrubPass(Segments segments, StateEnvironment state) {
+    /** What a clean pass refutes; null if the pass is partial. */
+    private @Nullable StoreDamage knownAtStart;
+
+    private @Nullable StoreDamagedException firstDamage;
+
+    ScrubPass(Sources sources, StateEnvironment state, Predicate<Segment> isIncluded) {
+        health = sources.health();
+        knownAtStart = health.damage().orElse(null);
         parts.add(state.scrub());
-        for (Segment segment : segments.all()) {
-            parts.add(new SegmentScrub(segment, segments.end().index()));
+        long lastIndex = sources.segments().end().index();
+        for (Segment segment : sources.segments().all()) {
+            if (isIncluded.test(segment)) {
+                parts.add(new SegmentScrub(segment, lastIndex));
+            } else {
+                knownAtStart = null;
+            }
         }
     }
 
     @Override
     public long step() {
         for (; !parts.isEmpty(); parts.removeFirst()) {
-            long bytes = parts.getFirst().step();
-            if (bytes != DONE) {
-                return bytes;
+            try {
+                long bytes = parts.getFirst().step();
+                if (bytes != DONE) {
+                    return bytes;
+                }
+            } catch (StoreDamagedException damaged) {
+                firstDamage = firstDamage == null ? damaged : firstDamage;
             }
+        }
+        if (firstDamage != null) {
+            throw firstDamage;
+        }
+        if (knownAtStart != null) {
+            health.verified(knownAtStart);
         }
         return DONE;
     }

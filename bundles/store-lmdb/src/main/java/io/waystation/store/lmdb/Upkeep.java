@@ -1,6 +1,7 @@
 package io.waystation.store.lmdb;
 
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.Segments;
 
@@ -67,6 +68,9 @@ final class Upkeep {
             for (Segment segment : segments.unsealed()) {
                 try {
                     segments.seal(segment);
+                } catch (StoreDamagedException damaged) {
+                    log.error(
+                            "{} is isolated and stays unsealed: {}", segment, damaged.getMessage());
                 } catch (LmdbException | WaystationException failed) {
                     log.warn("{} could not be sealed; will retry: {}", segment, failed);
                     submit(this::sealAll, RETRY_MS);

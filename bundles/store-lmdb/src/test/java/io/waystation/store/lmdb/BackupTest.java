@@ -59,7 +59,11 @@ final class BackupTest {
             List<Long> heard = new ArrayList<>();
             BackupSummary made = store.backup(backup, ORIGIN, (bytes, total) -> heard.add(total));
             assertEquals(store.status().appliedPosition(), made.position());
-            assertTrue(heard.stream().allMatch(total -> total == made.bytes()), heard::toString);
+            assertTrue(
+                    heard.stream()
+                            .dropWhile(total -> total == 0)
+                            .allMatch(total -> total == made.bytes()),
+                    heard::toString);
             write(store, MESSAGES, MESSAGES + 10);
             return made;
         }

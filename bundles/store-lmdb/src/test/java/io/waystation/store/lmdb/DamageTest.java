@@ -164,7 +164,7 @@ final class DamageTest {
                 WaystationException refused =
                         assertThrows(WaystationException.class, () -> open().close());
                 String message = String.valueOf(refused.getMessage());
-                assertTrue(message.contains(cut.toString()) && message.contains("estore"), message);
+                assertTrue(message.contains(cut.toString()), message);
             }
             Files.write(data, all);
         }

@@ -63,7 +63,27 @@ final class ScrubTest {
         try (GroupStore store = open()) {
             String message =
                     assertThrows(WaystationException.class, () -> scrub(store)).getMessage();
-            assertTrue(message.contains(part + " is damaged"), message);
+            assertTrue(message.contains(part + "/data.mdb is damaged"), message);
+        }
+    }
+
+    @Test
+    void aLongVerificationContinuesWithTheNextRequest() {
+        try (GroupStore store = open()) {
+            long[] nowNs = {0};
+            CopyVerifier verifier =
+                    new CopyVerifier(store, () -> nowNs[0] += CopyVerifier.ATTEMPT_NS / 2);
+            int attempts = 0;
+            for (boolean isDone = false; !isDone; ) {
+                assertTrue(++attempts < 50);
+                try {
+                    verifier.verify();
+                    isDone = true;
+                } catch (WaystationException e) {
+                    assertEquals(Category.RETRY, e.category());
+                }
+            }
+            assertTrue(attempts > 1);
         }
     }
 

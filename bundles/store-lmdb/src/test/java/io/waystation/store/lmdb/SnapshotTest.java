@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.CutScript.Entry;
 import io.waystation.store.lmdb.env.Folders;
 
@@ -127,14 +129,16 @@ final class SnapshotTest {
     }
 
     @Test
-    void refusesToOpenAStoreWhoseSegmentIsMissing() throws InterruptedException {
+    void reportsAMissingSegmentAndRefusesSnapshots() throws InterruptedException {
         try (LmdbGroupStore store = open()) {
-            writeMoreSegmentsThan(2, store);
+            writeMoreSegmentsThan(3, store);
         }
         Path missing = Folders.list(folder.resolve("group").resolve("segments")).get(1);
         Folders.delete(missing);
-        WaystationException refused = assertThrows(WaystationException.class, this::open);
-        assertTrue(String.valueOf(refused.getMessage()).contains(missing.toString()));
+        try (GroupStore store = open()) {
+            assertTrue(store.damage().orElseThrow().problem().contains(missing.toString()));
+            assertThrows(StoreDamagedException.class, () -> store.snapshot(folder.resolve("copy")));
+        }
     }
 
     @Test

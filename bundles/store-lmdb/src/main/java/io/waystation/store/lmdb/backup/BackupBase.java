@@ -4,9 +4,11 @@ import io.waystation.spi.Check;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.store.lmdb.segment.Segment;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,30 +51,42 @@ public final class BackupBase {
                         .collect(Collectors.toMap(BackupFile::path, file -> file)));
     }
 
+    /** Returns whether the base has an unchanged copy of a file of the store, to be linked. */
+    public boolean shares(Path store, Path file) {
+        return unchanged(store.relativize(file).toString(), file) != null;
+    }
+
     /**
      * Links the base's copy of a file to the target if the file is unchanged, and returns its
      * checksum. A sealed segment never changes, and a rebuilt one has a new modification time.
      */
     Optional<String> link(String path, Path source, Path target) {
-        BackupFile known = files.get(path);
-        if (known == null
-                || !files.containsKey(
-                        Path.of(path).resolveSibling(Segment.SEALED_FILE).toString())) {
+        BackupFile known = unchanged(path, source);
+        if (known == null) {
             return Optional.empty();
         }
         Path earlier = directory.resolve(path);
         try {
-            if (Files.size(source) != known.bytes()
-                    || Files.size(earlier) != known.bytes()
-                    || Files.getLastModifiedTime(source).toMillis()
-                            != Files.getLastModifiedTime(earlier).toMillis()) {
-                return Optional.empty();
-            }
             Files.createLink(target, earlier);
             return Optional.of(known.sha256());
         } catch (IOException e) {
             LOG.warn("Cannot link {}, so the file is copied: {}", earlier, e.toString());
             return Optional.empty();
         }
+    }
+
+    private @Nullable BackupFile unchanged(String path, Path source) {
+        BackupFile known = files.get(path);
+        File now = source.toFile();
+        File earlier = directory.resolve(path).toFile();
+        return known != null
+                        && files.containsKey(
+                                Path.of(path).resolveSibling(Segment.SEALED_FILE).toString())
+                        && earlier.exists()
+                        && now.length() == known.bytes()
+                        && earlier.length() == known.bytes()
+                        && now.lastModified() == earlier.lastModified()
+                ? known
+                : null;
     }
 }

@@ -32,8 +32,9 @@ final class StoredCopy {
     }
 
     StoredEnd end() {
-        List<SegmentCheck> segments = segments();
-        return segments.isEmpty() ? state().end() : segments.getLast().end();
+        // Opening a segment checks its pages, so the others are left alone.
+        List<Path> segments = Folders.list(folder.resolve("segments"));
+        return segments.isEmpty() ? state().end() : SegmentCheck.of(segments.getLast()).end();
     }
 
     /** Returns the store time of the last record, if the copy holds a record. */

@@ -14,6 +14,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -33,15 +36,19 @@ public final class Environment {
 
     private static final int LOCK_BYTES = READERS_MAX * 64 + 4096;
 
-    private final Path folder;
+    /** How long a reopening waits for readers. */
+    private static final long READERS_TIMEOUT_S = 10;
+
+    private final PageGuard guard;
     private final Env<ByteBuffer> env;
     private final Dbi<ByteBuffer> database;
     private final AtomicInteger references = new AtomicInteger(1);
     private final ArrayBlockingQueue<ReadView> idle = new ArrayBlockingQueue<>(IDLE_VIEWS_MAX);
-    private volatile boolean isMapped = true;
+    private final AtomicBoolean isRetired = new AtomicBoolean();
+    private final CountDownLatch unmapped = new CountDownLatch(1);
 
-    private Environment(Path folder, Env<ByteBuffer> env) {
-        this.folder = folder;
+    private Environment(PageGuard guard, Env<ByteBuffer> env) {
+        this.guard = guard;
         this.env = env;
         this.database = env.openDbi((byte[]) null);
     }
@@ -54,7 +61,8 @@ public final class Environment {
      * @throws LmdbException when it cannot be opened
      * @throws WaystationException ({@code RETRY}) when its folder or lock file cannot be made
      */
-    public static Environment openForWriting(Path folder, long mapBytes) {
+    public static Environment openForWriting(PageGuard guard, long mapBytes) {
+        Path folder = guard.directory();
         try {
             Files.createDirectories(folder);
             allocateLockFile(folder.resolve(LOCK_FILE));
@@ -64,7 +72,10 @@ public final class Environment {
                     "Cannot create the directory " + folder + ": " + failed,
                     failed);
         }
-        Environment opened = open(folder, mapBytes, EnvFlags.MDB_NOTLS);
+        if (folder.resolve(DATA_FILE).toFile().length() > 0) {
+            guard.checkBeforeOpen();
+        }
+        Environment opened = open(guard, mapBytes, EnvFlags.MDB_NOTLS);
         opened.env.sync(true);
         return opened;
     }
@@ -80,13 +91,13 @@ public final class Environment {
     }
 
     /** Opens an environment that nobody writes any more. */
-    public static Environment openForReading(Path folder, long mapBytes) {
+    public static Environment openForReading(PageGuard guard, long mapBytes) {
+        guard.checkBeforeOpen();
         return open(
-                folder, mapBytes, EnvFlags.MDB_NOTLS, EnvFlags.MDB_RDONLY_ENV, EnvFlags.MDB_NOLOCK);
+                guard, mapBytes, EnvFlags.MDB_NOTLS, EnvFlags.MDB_RDONLY_ENV, EnvFlags.MDB_NOLOCK);
     }
 
-    private static Environment open(Path folder, long mapBytes, EnvFlags... flags) {
-        checkWhole(folder.resolve(DATA_FILE));
+    private static Environment open(PageGuard guard, long mapBytes, EnvFlags... flags) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         // The native library is looked up through the context loader at first use; in OSGi only
@@ -97,36 +108,24 @@ public final class Environment {
                     Env.create()
                             .setMapSize(mapBytes)
                             .setMaxReaders(READERS_MAX)
-                            .open(folder.toFile(), flags);
+                            .open(guard.directory().toFile(), flags);
             try {
-                return new Environment(folder, env);
+                return new Environment(guard, env);
             } catch (LmdbException failed) {
                 env.close();
                 throw failed;
             }
+        } catch (LmdbException failed) {
+            throw Failures.isDamage(failed)
+                    ? guard.damaged(String.valueOf(failed.getMessage()))
+                    : failed;
         } finally {
             thread.setContextClassLoader(before);
         }
     }
 
-    private static void checkWhole(Path file) {
-        try {
-            if (Files.exists(file) && LmdbFile.isCut(file)) {
-                throw new WaystationException(
-                        Category.ERROR,
-                        file
-                                + " is damaged: truncated to "
-                                + Files.size(file)
-                                + " bytes. Nothing was changed. Restore the store from a snapshot"
-                                + " or from another replica.");
-            }
-        } catch (IOException failed) {
-            throw new WaystationException(Category.FATAL, "Cannot read " + file, failed);
-        }
-    }
-
-    public Path folder() {
-        return folder;
+    PageGuard guard() {
+        return guard;
     }
 
     /**
@@ -153,7 +152,8 @@ public final class Environment {
 
     /** Begins a change; waits for one that is under way. The owner must not retire meanwhile. */
     public WriteTxn write() {
-        return new WriteTxn(folder, database, env.txnWrite());
+        guard.requireIntact();
+        return new WriteTxn(guard, database, env.txnWrite());
     }
 
     /** Copies the environment as of one moment into an empty folder, while it is used. */
@@ -168,9 +168,30 @@ public final class Environment {
         }
     }
 
-    /** Ends the owner's use: the last view that is closed unmaps it. Once only. */
+    /** Ends the owner's use: the last view that is closed unmaps it. Idempotent. */
     public void retire() {
-        release();
+        if (isRetired.compareAndSet(false, true)) {
+            release();
+        }
+    }
+
+    /**
+     * Retires this environment and waits until it is closed. LMDB forbids opening a file twice in
+     * one process: closing either handle would drop the locks of both.
+     *
+     * @throws WaystationException ({@code FATAL}) if a reader does not finish in time
+     */
+    public void closeForReopening() {
+        retire();
+        try {
+            if (unmapped.await(READERS_TIMEOUT_S, TimeUnit.SECONDS)) {
+                return;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        throw new WaystationException(
+                Category.FATAL, "Cannot reopen " + guard.directory() + ": a read is still running");
     }
 
     void giveBack(ReadView view) {
@@ -198,12 +219,12 @@ public final class Environment {
                 view.free();
             }
             env.close();
-            isMapped = false;
+            unmapped.countDown();
         }
     }
 
     /** False after the last view of a retired one was closed: its file may be cut. */
     public boolean isMapped() {
-        return isMapped;
+        return unmapped.getCount() > 0;
     }
 }

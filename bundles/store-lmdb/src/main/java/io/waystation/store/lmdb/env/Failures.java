@@ -16,6 +16,11 @@ public final class Failures {
     private static final int ENOSPC = 28;
     private static final int MDB_MAP_FULL = -30792;
     private static final int MDB_PANIC = -30795;
+    private static final int MDB_PAGE_NOTFOUND = -30797;
+    private static final int MDB_CORRUPTED = -30796;
+    private static final int MDB_VERSION_MISMATCH = -30794;
+    private static final int MDB_INVALID = -30793;
+    private static final int MDB_CURSOR_FULL = -30787;
 
     /** With less than this left an input/output error is taken for a full disk. */
     private static final long SPACE_BYTES_MIN = 64L << 20;
@@ -31,6 +36,19 @@ public final class Failures {
         return code == ENOSPC
                 || code == MDB_MAP_FULL
                 || ((code == EIO || isRetry(failure)) && isAlmostFull(folder));
+    }
+
+    /** Whether LMDB has met content that it did not write. */
+    public static boolean isDamage(RuntimeException failure) {
+        return switch (code(failure)) {
+            case MDB_PAGE_NOTFOUND,
+                    MDB_CORRUPTED,
+                    MDB_VERSION_MISMATCH,
+                    MDB_INVALID,
+                    MDB_CURSOR_FULL ->
+                    true;
+            default -> false;
+        };
     }
 
     /** Whether the same write may succeed later. */

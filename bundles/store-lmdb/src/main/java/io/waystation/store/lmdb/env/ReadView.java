@@ -10,7 +10,7 @@ public final class ReadView extends View {
     private final Environment environment;
 
     ReadView(Environment environment, Dbi<ByteBuffer> database, Txn<ByteBuffer> txn) {
-        super(environment.folder(), database, txn);
+        super(environment.guard(), database, txn);
         this.environment = environment;
     }
 

@@ -1,10 +1,8 @@
 package io.waystation.store.lmdb.env;
 
-import io.waystation.spi.Check;
 import io.waystation.spi.store.StoreScrub;
 
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 
 /**
  * Verifies the {@link CheckedValue}s of an environment in steps, each in its own transaction. Not
@@ -14,14 +12,13 @@ public final class ValueScrub {
     /** The amount after which a step ends. */
     public static final int STEP_BYTES = 1 << 20;
 
-    private final Path directory;
     private final int endTag;
     private byte[] nextKey = {0};
     private boolean isDone;
 
     /** Creates a pass over the keys whose first byte is below {@code endTag}. */
-    public ValueScrub(Path directory, int endTag) {
-        this.directory = directory;
+    public ValueScrub(int endTag) {
+
         this.endTag = endTag;
     }
 
@@ -40,10 +37,9 @@ public final class ValueScrub {
                 view.key().get(0, nextKey);
                 return bytes;
             }
-            Check.input(
-                    CheckedValue.isIntact(view.key(), view.value().slice()),
-                    "%s is damaged: a value has the wrong checksum",
-                    directory);
+            if (!CheckedValue.isIntact(view.key(), view.value().slice())) {
+                throw view.damaged("a value has the wrong checksum");
+            }
             bytes += view.key().remaining() + view.value().remaining();
         }
         isDone = true;

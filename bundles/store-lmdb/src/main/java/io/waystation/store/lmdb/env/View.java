@@ -2,6 +2,8 @@ package io.waystation.store.lmdb.env;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.store.StoreDamagedException;
+import io.waystation.store.lmdb.env.PageDamage.Move;
 
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
@@ -11,7 +13,6 @@ import org.lmdbjava.SeekOp;
 import org.lmdbjava.Txn;
 
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 
 /**
  * What a transaction sees of its environment: keys in unsigned byte order. A search leaves the view
@@ -21,14 +22,14 @@ import java.nio.file.Path;
 public abstract sealed class View implements AutoCloseable permits ReadView, WriteTxn {
     private static final int KEY_BYTES_MAX = 511;
 
-    private final Path folder;
+    private final PageGuard guard;
     final Dbi<ByteBuffer> database;
     final Txn<ByteBuffer> txn;
     final Cursor<ByteBuffer> cursor;
     private final ByteBuffer sought = ByteBuffer.allocateDirect(KEY_BYTES_MAX);
 
-    View(Path folder, Dbi<ByteBuffer> database, Txn<ByteBuffer> txn) {
-        this.folder = folder;
+    View(PageGuard guard, Dbi<ByteBuffer> database, Txn<ByteBuffer> txn) {
+        this.guard = guard;
         this.database = database;
         this.txn = txn;
         this.cursor = database.openCursor(txn);
@@ -66,6 +67,7 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
     }
 
     private boolean get(ByteBuffer key, GetOp operation) {
+        guard.checkMove(Move.SEARCH, key);
         try {
             return cursor.get(key, operation);
         } catch (LmdbException failed) {
@@ -74,6 +76,10 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
     }
 
     private boolean seek(SeekOp operation) {
+        // The last key is sought only after a search behind it, which has been checked.
+        if (guard.hasInvalidPages() && operation != SeekOp.MDB_LAST) {
+            guard.checkMove(operation == SeekOp.MDB_NEXT ? Move.NEXT : Move.PREVIOUS, cursor.key());
+        }
         try {
             return cursor.seek(operation);
         } catch (LmdbException failed) {
@@ -82,12 +88,17 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
     }
 
     private WaystationException unreadable(LmdbException failed) {
-        return new WaystationException(
-                Category.ERROR,
-                folder.resolve(Environment.DATA_FILE)
-                        + " is damaged ("
-                        + failed.getMessage()
-                        + "): restore the store from a snapshot or from another replica");
+        return Failures.isDamage(failed)
+                ? damaged(String.valueOf(failed.getMessage()))
+                : new WaystationException(
+                        Category.ERROR,
+                        "Cannot read " + guard.directory() + ": " + failed.getMessage(),
+                        failed);
+    }
+
+    /** Records that this view's file is damaged, and returns the error. */
+    public final StoreDamagedException damaged(String what) {
+        return guard.damaged(what);
     }
 
     public final ByteBuffer key() {

@@ -5,13 +5,12 @@ import org.lmdbjava.PutFlags;
 import org.lmdbjava.Txn;
 
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 
 /** A change of an environment, as one step. Without {@link #commit} it never was. */
 public final class WriteTxn extends View {
 
-    WriteTxn(Path folder, Dbi<ByteBuffer> database, Txn<ByteBuffer> txn) {
-        super(folder, database, txn);
+    WriteTxn(PageGuard guard, Dbi<ByteBuffer> database, Txn<ByteBuffer> txn) {
+        super(guard, database, txn);
     }
 
     public void put(ByteBuffer key, ByteBuffer value) {

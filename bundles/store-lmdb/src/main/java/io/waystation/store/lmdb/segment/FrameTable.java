@@ -1,7 +1,5 @@
 package io.waystation.store.lmdb.segment;
 
-import io.waystation.spi.WaystationException;
-import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.View;
@@ -29,12 +27,7 @@ final class FrameTable {
         ByteBuffer found = view.key();
         ByteBuffer value = view.value().slice();
         if (!CheckedValue.isIntact(found, value)) {
-            throw new WaystationException(
-                    Category.ERROR,
-                    "The table of frames from "
-                            + SegmentKeys.number(found)
-                            + " on is damaged in "
-                            + index);
+            throw view.damaged("the table of frame " + index + " has the wrong checksum");
         }
         return new FrameTable(SegmentKeys.number(found), value);
     }

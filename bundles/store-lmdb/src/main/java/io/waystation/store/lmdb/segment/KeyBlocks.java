@@ -1,7 +1,5 @@
 package io.waystation.store.lmdb.segment;
 
-import io.waystation.spi.WaystationException;
-import io.waystation.spi.WaystationException.Category;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.View;
 import io.waystation.store.lmdb.env.WriteTxn;
@@ -95,7 +93,7 @@ final class KeyBlocks {
         ByteBuffer key = view.key();
         ByteBuffer block = view.value().slice();
         if (!CheckedValue.isIntact(key, block)) {
-            throw new WaystationException(Category.ERROR, "A block of the key index is damaged");
+            throw view.damaged("a block of the key index has the wrong checksum");
         }
         return block;
     }

@@ -1,7 +1,5 @@
 package io.waystation.store.lmdb.segment;
 
-import io.waystation.spi.WaystationException;
-import io.waystation.spi.WaystationException.Category;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.View;
 import io.waystation.store.lmdb.env.WriteTxn;
@@ -59,7 +57,7 @@ final class KeyFilter {
         long bits = spread(hash);
         ByteBuffer key = SegmentKeys.filter(view.newKey(), page(bits, pages));
         if (!view.exact(key) || !CheckedValue.isIntact(key, view.value().slice())) {
-            throw new WaystationException(Category.ERROR, "The filter of the key index is damaged");
+            throw view.damaged("the filter of the key index is invalid");
         }
         ByteBuffer value = view.value();
         for (int i = 0; i < PROBES; i++) {

@@ -2,9 +2,13 @@ package io.waystation.store.lmdb.segment;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.store.StoreDamagedException;
+import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.Environment;
 import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.PageGuard;
 import io.waystation.store.lmdb.env.ReadView;
+import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.env.WriteTxn;
 import io.waystation.store.lmdb.segment.SegmentMeta.KeyRun;
 
@@ -39,6 +43,7 @@ public final class Segment {
 
     private final Path folder;
     private final long mapBytes;
+    private final PageGuard guard;
     private volatile SegmentRow row;
     private volatile @Nullable Environment environment;
 
@@ -47,11 +52,13 @@ public final class Segment {
 
     private volatile boolean isSealed;
     private boolean isClosed;
+    private volatile boolean isUnsealable;
 
-    Segment(Path segments, SegmentRow row, long mapBytes) {
+    Segment(Path segments, SegmentRow row, long mapBytes, StoreHealth health) {
         this.folder = segments.resolve(name(row.basePosition()));
         this.row = row;
         this.mapBytes = mapBytes;
+        this.guard = new PageGuard(folder, health, false);
         this.isSealed = Files.exists(folder.resolve(SEALED_FILE));
     }
 
@@ -73,6 +80,30 @@ public final class Segment {
 
     Path folder() {
         return folder;
+    }
+
+    /** Returns its data file. */
+    public Path file() {
+        return folder.resolve(Environment.DATA_FILE);
+    }
+
+    PageGuard guard() {
+        return guard;
+    }
+
+    /** Records that this segment is damaged, and returns the error. */
+    public StoreDamagedException damaged(String what) {
+        return guard.damaged(what);
+    }
+
+    void isolateMissing() {
+        isUnsealable = true;
+        var unused = damaged("the file is missing or empty");
+    }
+
+    /** Whether damage forbids writing. Such a segment stays unsealed until it is dropped. */
+    boolean isIsolated() {
+        return isUnsealable || guard.hasInvalidPages();
     }
 
     /** Returns the size of its data file; 0 if there is none. */
@@ -100,17 +131,13 @@ public final class Segment {
         }
         Environment current = environment;
         if (current == null) {
-            if (!Files.exists(folder.resolve(Environment.DATA_FILE))) {
-                throw new WaystationException(
-                        Category.ERROR,
-                        "Segment " + this + " is missing: restore it or the store from a backup");
-            }
+
             try {
-                current = Environment.openForReading(folder, mapBytes);
+                current = Environment.openForReading(guard, mapBytes);
             } catch (LmdbException failed) {
                 throw new WaystationException(
                         Category.ERROR,
-                        "Segment " + this + " cannot be opened: restore it or the store",
+                        "Segment " + this + " cannot be opened: " + failed.getMessage(),
                         failed);
             }
             environment = current;
@@ -124,7 +151,7 @@ public final class Segment {
      * @return its description; null when it holds none because it was being made
      */
     synchronized @Nullable SegmentMeta openForWriting() {
-        Environment opened = Environment.openForWriting(folder, mapBytes);
+        Environment opened = Environment.openForWriting(guard, mapBytes);
         environment = opened;
         try (ReadView view = opened.tryRead()) {
             return view == null ? null : SegmentMeta.read(view, this);
@@ -132,7 +159,11 @@ public final class Segment {
     }
 
     synchronized void reopenForWriting() {
+        Environment before = environment;
         closeEnvironment();
+        if (before != null) {
+            before.closeForReopening();
+        }
         openForWriting();
     }
 
@@ -151,6 +182,25 @@ public final class Segment {
 
     /** Merges its runs of keys, makes their filter, and ends writing. */
     void seal() {
+        try {
+            // The merge walks pages that may have been on the disk for a long time.
+            complete(guard.scrub());
+            mergeKeys();
+            markSealed();
+        } catch (StoreDamagedException damaged) {
+            isUnsealable = true;
+            throw damaged;
+        }
+    }
+
+    private static void complete(StoreScrub pass) {
+        long bytes = 0;
+        while (bytes != StoreScrub.DONE) {
+            bytes = pass.step();
+        }
+    }
+
+    private void mergeKeys() {
         try (WriteTxn txn = write()) {
             SegmentMeta meta = SegmentMeta.read(txn, this);
             if (meta != null && !meta.isSealed()) {
@@ -161,7 +211,13 @@ public final class Segment {
                 txn.commit();
             }
         }
+    }
+
+    private void markSealed() {
+        BlockChecksums checksums = new BlockChecksums(this);
+        complete(checksums);
         try {
+            checksums.save();
             Files.write(folder.resolve(SEALED_FILE), new byte[0]);
             Folders.force(folder);
         } catch (IOException failed) {
@@ -184,6 +240,7 @@ public final class Segment {
     /** Ends reading: views that are open stay valid. */
     synchronized void close() {
         isClosed = true;
+        guard.close();
         closeEnvironment();
     }
 
@@ -217,6 +274,10 @@ public final class Segment {
         Environment current = environment;
         if (isSealed) {
             Files.createLink(file, folder.resolve(Environment.DATA_FILE));
+            Path checksums = folder.resolve(BlockChecksums.FILE);
+            if (Files.exists(checksums)) {
+                Files.createLink(target.resolve(BlockChecksums.FILE), checksums);
+            }
             Files.write(target.resolve(SEALED_FILE), new byte[0]);
         } else if (current != null) {
             current.copyTo(target);

@@ -7,6 +7,7 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.StoreHealth;
 
 import java.nio.file.Path;
 import java.util.function.Predicate;
@@ -44,7 +45,11 @@ public final class SegmentCheck {
 
     private static Segment open(Path folder) {
         long base = Segments.basePosition(folder);
-        return new Segment(Folders.parent(folder), new SegmentRow(base, 0, 0), MAP_BYTES);
+        return new Segment(
+                Folders.parent(folder),
+                new SegmentRow(base, 0, 0),
+                MAP_BYTES,
+                StoreHealth.ofCopy());
     }
 
     public long basePosition() {

@@ -77,8 +77,7 @@ record SegmentMeta(
         }
         ByteBuffer value = view.value().slice();
         if (!CheckedValue.isIntact(key, value) || value.limit() < FIXED_LENGTH) {
-            throw new WaystationException(
-                    Category.FATAL, "Segment " + where + " is damaged: its metadata is invalid");
+            throw view.damaged("its metadata is invalid");
         }
         value.position(CheckedValue.HEADER_LENGTH);
         int version = value.getInt();

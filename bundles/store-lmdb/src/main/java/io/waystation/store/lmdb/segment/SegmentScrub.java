@@ -1,25 +1,37 @@
 package io.waystation.store.lmdb.segment;
 
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.ValueScrub;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+
 /**
- * Verifies the indexes and then the records of a segment, unless retention drops it first. Not
- * thread-safe.
+ * Verifies a segment, unless retention drops it first: its pages and blocks with plain reads, and
+ * only then its indexes and records through LMDB. Not thread-safe.
  */
 public final class SegmentScrub implements StoreScrub {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentScrub.class);
+
     private final Segment segment;
+    private final StoreScrub pages;
+    private final boolean isSealed;
     private final ValueScrub indexes;
     private final long lastIndex;
     private long nextIndex;
+    private @Nullable BlockChecksums blocks;
 
     /** Creates a pass that ignores frames after {@code lastIndex}, so that it ends under load. */
     public SegmentScrub(Segment segment, long lastIndex) {
         this.segment = segment;
-        this.indexes = new ValueScrub(segment.folder(), SegmentKeys.FIRST_UNCHECKED_TAG);
+        this.pages = segment.guard().scrub();
+        this.isSealed = segment.isSealed();
+        this.indexes = new ValueScrub(SegmentKeys.FIRST_UNCHECKED_TAG);
         this.lastIndex = lastIndex;
         this.nextIndex = segment.row().firstIndex();
     }
@@ -30,8 +42,35 @@ public final class SegmentScrub implements StoreScrub {
             if (view == null) {
                 return DONE;
             }
-            long bytes = view.verify(indexes);
-            return bytes == DONE ? verifyFrames(view) : bytes;
+            long bytes = pages.step();
+            bytes = bytes == DONE ? verifyBlocks() : bytes;
+            bytes = bytes == DONE ? view.verify(indexes) : bytes;
+            bytes = bytes == DONE ? verifyFrames(view) : bytes;
+            if (bytes == DONE && blocks != null) {
+                save(blocks);
+            }
+            return bytes;
+        } catch (WaystationException failed) {
+            if (segment.guard().isClosed()) {
+                return DONE;
+            }
+            throw failed;
+        }
+    }
+
+    private long verifyBlocks() {
+        if (isSealed && blocks == null) {
+            blocks = new BlockChecksums(segment);
+        }
+        return blocks == null ? DONE : blocks.step();
+    }
+
+    /** A segment of an earlier release gets its checksums once its content has been verified. */
+    private void save(BlockChecksums checksums) {
+        try {
+            checksums.save();
+        } catch (IOException e) {
+            LOG.warn("Cannot write the checksums of segment {}: {}", segment, e.toString());
         }
     }
 
@@ -54,7 +93,6 @@ public final class SegmentScrub implements StoreScrub {
     }
 
     private WaystationException missing(String part) {
-        return new WaystationException(
-                Category.ERROR, "Segment " + segment + " is damaged: " + part + " is missing");
+        return segment.damaged(part + " is missing");
     }
 }

@@ -2,7 +2,6 @@ package io.waystation.store.lmdb.segment;
 
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
@@ -165,10 +164,19 @@ public final class SegmentView implements AutoCloseable {
         ByteBuffer payload =
                 kind == FrameKind.RECORD ? record(table, ordinal) : table.payload(ordinal);
         ByteBuffer copy = ByteBuffer.allocate(payload.remaining()).put(payload).flip();
-        if (kind == FrameKind.RECORD && !BatchRecord.of(copy).isIntact()) {
+        if (kind == FrameKind.RECORD && !isIntact(copy, table.position(ordinal))) {
             throw damaged("the record at " + table.position(ordinal) + " is corrupt");
         }
         return new LogFrame(index, new Term(table.term(ordinal)), kind, copy);
+    }
+
+    private static boolean isIntact(ByteBuffer bytes, long position) {
+        try {
+            BatchRecord record = BatchRecord.of(bytes);
+            return record.isIntact() && record.position() == position;
+        } catch (WaystationException invalidHeader) {
+            return false;
+        }
     }
 
     private ByteBuffer record(FrameTable table, int ordinal) {
@@ -181,8 +189,7 @@ public final class SegmentView implements AutoCloseable {
     }
 
     private WaystationException damaged(String what) {
-        return new WaystationException(
-                Category.ERROR, "Segment " + segment + " is damaged: " + what);
+        return view.damaged(what);
     }
 
     @Override

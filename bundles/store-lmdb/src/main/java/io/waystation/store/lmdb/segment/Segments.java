@@ -2,7 +2,9 @@ package io.waystation.store.lmdb.segment;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.env.WriteTxn;
 
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,11 @@ public final class Segments {
 
     private static final long MAP_EXTRA_BYTES = 4L << 30;
 
+    /** A file that a crash left without a header has at most LMDB's two largest pages. */
+    private static final long UNFINISHED_BYTES_MAX = 64 << 10;
+
     private final Path folder;
+    private final StoreHealth health;
     private final long segmentBytes;
     private final ByteBuffer staging = Segment.newStaging();
 
@@ -54,7 +60,13 @@ public final class Segments {
      * @param rows the segments that the state environment knows; later ones can exist
      * @param start where the log begins when there is no segment
      */
-    public Segments(Path folder, long segmentBytes, List<SegmentRow> rows, StoredEnd start) {
+    public Segments(
+            Path folder,
+            long segmentBytes,
+            List<SegmentRow> rows,
+            StoredEnd start,
+            StoreHealth health) {
+        this.health = health;
         this.folder = folder;
         this.segmentBytes = segmentBytes;
         this.end = start;
@@ -67,12 +79,23 @@ public final class Segments {
         deleteOthers(found);
         all = found.toArray(new Segment[0]);
         undeleted.addAll(found);
+        try {
+            openSegments(found);
+        } catch (RuntimeException failed) {
+            close();
+            throw failed;
+        }
+    }
+
+    private void openSegments(List<Segment> found) {
         if (!found.isEmpty()) {
             openLast(found.getLast());
         }
         for (Segment segment : all) {
             sealedBytes += segment == active ? 0 : segment.bytesOnDisk();
-            if (segment != found.getLast() && !segment.isSealed()) {
+            if (segment.bytesOnDisk() == 0) {
+                segment.isolateMissing();
+            } else if (segment != found.getLast() && !segment.isSealed()) {
                 openForWriting(segment);
             }
         }
@@ -80,35 +103,33 @@ public final class Segments {
 
     /** One that the state knows of: it was durable before. */
     private static SegmentMeta openForWriting(Segment segment) {
+        if (segment.bytesOnDisk() == 0) {
+            throw segment.damaged("the file is missing or empty");
+        }
         SegmentMeta meta;
         try {
             meta = segment.openForWriting();
         } catch (LmdbException failed) {
             throw new WaystationException(
                     Category.FATAL,
-                    "Segment "
-                            + segment
-                            + " cannot be opened ("
-                            + failed.getMessage()
-                            + "): restore the store from a snapshot or from another replica");
+                    "Segment " + segment + " cannot be opened (" + failed.getMessage() + ")");
         }
         return orThrow(meta, segment);
     }
 
     private static SegmentMeta orThrow(@Nullable SegmentMeta meta, Segment segment) {
         if (meta == null) {
-            throw new WaystationException(
-                    Category.FATAL,
-                    "Segment "
-                            + segment
-                            + " is empty: restore the store from a snapshot or from another"
-                            + " replica");
+            throw segment.damaged("its metadata is missing");
         }
         return meta;
     }
 
     private Segment segment(SegmentRow row) {
-        return new Segment(folder, row, MAP_FACTOR * segmentBytes + MAP_EXTRA_BYTES);
+        return segment(row, health);
+    }
+
+    private Segment segment(SegmentRow row, StoreHealth owner) {
+        return new Segment(folder, row, MAP_FACTOR * segmentBytes + MAP_EXTRA_BYTES, owner);
     }
 
     /** A crash may have come between the first commit of a segment and that of the state. */
@@ -119,10 +140,10 @@ public final class Segments {
             if (base <= known) {
                 continue;
             }
-            Segment segment = segment(new SegmentRow(base, 0, 0));
-            SegmentMeta meta = tryOpen(segment);
-            segment.close();
-            if (meta == null) {
+            SegmentMeta meta = tryOpen(segment(new SegmentRow(base, 0, 0), StoreHealth.ofCopy()));
+            if (meta == null && basePosition(Folders.list(folder).getLast()) > base) {
+                throw health.damaged("Segment " + path + " is empty, but later segments exist");
+            } else if (meta == null) {
                 log.info("Removing {}: it was being created when the node stopped", path);
                 Folders.delete(path);
             } else {
@@ -141,9 +162,16 @@ public final class Segments {
     private static @Nullable SegmentMeta tryOpen(Segment segment) {
         try {
             return segment.openForWriting();
-        } catch (LmdbException unfinished) {
+        } catch (LmdbException | StoreDamagedException unfinished) {
+            if (segment.bytesOnDisk() > UNFINISHED_BYTES_MAX) {
+                throw new StoreDamagedException(
+                        Category.FATAL,
+                        "Segment " + segment + " cannot be opened: " + unfinished.getMessage());
+            }
             log.info("{} cannot be opened: {}", segment, unfinished.getMessage());
             return null;
+        } finally {
+            segment.close();
         }
     }
 
@@ -167,6 +195,10 @@ public final class Segments {
 
     private void openLast(Segment last) {
         SegmentMeta meta = last.isSealed() ? metaOf(last) : openForWriting(last);
+        if (meta.endPosition() == meta.basePosition()) {
+            // Its successor would have the same name, so it must remain writable.
+            last.guard().requireIntact();
+        }
         if (!meta.isSealed()) {
             active = last;
             activeMeta = meta;
@@ -221,8 +253,10 @@ public final class Segments {
         if (part.lastIndex() <= end.index()) {
             return;
         }
-        if (activeMeta != null
-                && activeMeta.endPosition() - activeMeta.basePosition() >= segmentBytes) {
+        long activeBytes =
+                activeMeta == null ? 0 : activeMeta.endPosition() - activeMeta.basePosition();
+        if (activeBytes >= segmentBytes
+                || (activeBytes > 0 && active != null && active.isIsolated())) {
             roll();
         }
         if (active == null) {
@@ -298,7 +332,9 @@ public final class Segments {
     public List<Segment> unsealed() {
         Segment[] segments = all;
         Segment writing = active;
-        return Arrays.stream(segments).filter(s -> s != writing && !s.isSealed()).toList();
+        return Arrays.stream(segments)
+                .filter(s -> s != writing && !s.isSealed() && !s.isIsolated())
+                .toList();
     }
 
     /** Seals a segment of {@link #unsealed}. */

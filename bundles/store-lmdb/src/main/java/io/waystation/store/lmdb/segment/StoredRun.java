@@ -1,7 +1,6 @@
 package io.waystation.store.lmdb.segment;
 
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.WaystationException.Category;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.View;
 import io.waystation.store.lmdb.index.Run;
@@ -29,9 +28,8 @@ public final class StoredRun implements Run {
         if (!CheckedValue.isIntact(key, value)
                 || value.limit() <= RunWriter.HEADER_LENGTH
                 || (value.limit() - RunWriter.HEADER_LENGTH) % RunWriter.ENTRY_LENGTH != 0) {
-            throw new WaystationException(
-                    Category.ERROR,
-                    "The index of a queue is damaged after offset " + SegmentKeys.second(key));
+            throw view.damaged(
+                    "the index of a queue is invalid after offset " + SegmentKeys.second(key));
         }
         ByteBuffer copy = ByteBuffer.allocate(value.limit()).put(value).flip();
         return new StoredRun(SegmentKeys.second(key), copy);

@@ -7,7 +7,9 @@ import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.Environment;
 import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.PageGuard;
 import io.waystation.store.lmdb.env.ReadView;
+import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.env.ValueScrub;
 import io.waystation.store.lmdb.env.View;
 import io.waystation.store.lmdb.env.WriteTxn;
@@ -33,33 +35,36 @@ public final class StateEnvironment {
 
     private final Path folder;
     private final long mapBytes;
+    private final PageGuard guard;
     private volatile Environment environment;
     private final ByteBuffer small =
             ByteBuffer.allocateDirect(CheckedValue.HEADER_LENGTH + 2 * Long.BYTES);
     private volatile StateMeta meta;
 
-    private StateEnvironment(Path folder, long mapBytes, Environment environment, StateMeta meta) {
+    private StateEnvironment(
+            Path folder, PageGuard guard, long mapBytes, Environment environment, StateMeta meta) {
         this.folder = folder;
+        this.guard = guard;
         this.mapBytes = mapBytes;
         this.environment = environment;
         this.meta = meta;
     }
 
     /** Opens the environment in a folder, making an empty one when there is none. */
-    public static StateEnvironment open(Path folder, long mapBytes) {
+    public static StateEnvironment open(Path folder, long mapBytes, StoreHealth health) {
+        PageGuard guard = new PageGuard(folder, health, true);
         try {
             if (!Files.exists(folder)) {
                 make(folder, mapBytes);
             }
-            return open(folder, mapBytes, Environment.openForWriting(folder, mapBytes));
+            if (folder.resolve(Environment.DATA_FILE).toFile().length() == 0) {
+                throw guard.damaged("the file is missing or empty");
+            }
+            return open(folder, guard, mapBytes, Environment.openForWriting(guard, mapBytes));
         } catch (LmdbException failed) {
             throw new WaystationException(
                     Category.FATAL,
-                    "The state in "
-                            + folder
-                            + " cannot be opened ("
-                            + failed.getMessage()
-                            + "): restore the store from a snapshot or from another replica");
+                    "The state in " + folder + " cannot be opened (" + failed.getMessage() + ")");
         }
     }
 
@@ -69,9 +74,10 @@ public final class StateEnvironment {
      * @throws WaystationException when it is not there or damaged
      */
     public static StateEnvironment openForReading(Path folder) {
+        PageGuard guard = new PageGuard(folder, StoreHealth.ofCopy(), true);
         try {
             // LMDB takes what map it needs to read a file.
-            return open(folder, 1, Environment.openForReading(folder, 1));
+            return open(folder, guard, 1, Environment.openForReading(guard, 1));
         } catch (LmdbException failed) {
             throw new WaystationException(
                     Category.ERROR,
@@ -80,9 +86,11 @@ public final class StateEnvironment {
         }
     }
 
-    private static StateEnvironment open(Path folder, long mapBytes, Environment environment) {
+    private static StateEnvironment open(
+            Path folder, PageGuard guard, long mapBytes, Environment environment) {
         StateMeta meta = null;
         try (ReadView view = environment.tryRead()) {
+            guard.requireIntact();
             meta = view == null ? null : StateMeta.read(view, folder);
         } finally {
             if (meta == null) {
@@ -90,17 +98,18 @@ public final class StateEnvironment {
             }
         }
         if (meta == null) {
-            throw new WaystationException(
-                    Category.FATAL, "The state in " + folder + " is empty: restore it");
+            throw guard.damaged("its metadata is missing");
         }
-        return new StateEnvironment(folder, mapBytes, environment, meta);
+        return new StateEnvironment(folder, guard, mapBytes, environment, meta);
     }
 
     /** Made aside and renamed: a folder of this name is whole. */
     private static void make(Path folder, long mapBytes) {
         Path aside = folder.resolveSibling(folder.getFileName() + NEW_SUFFIX);
         Folders.delete(aside);
-        Environment environment = Environment.openForWriting(aside, mapBytes);
+        Environment environment =
+                Environment.openForWriting(
+                        new PageGuard(aside, StoreHealth.ofCopy(), true), mapBytes);
         try (WriteTxn txn = environment.write()) {
             StateMeta.EMPTY.write(txn);
             txn.commit();
@@ -154,23 +163,28 @@ public final class StateEnvironment {
     ReadView read() {
         ReadView view = environment.tryRead();
         if (view == null) {
+            view = readAfterReopening();
+        }
+        if (view == null) {
             throw new WaystationException(Category.ERROR, "The store is closed");
         }
         return view;
     }
 
-    /** Opens the environment again, after LMDB has refused to write to it. */
-    public void reopen() {
-        Environment before = environment;
-        environment = Environment.openForWriting(folder, mapBytes);
-        before.retire();
+    private synchronized @Nullable ReadView readAfterReopening() {
+        return environment.tryRead();
+    }
+
+    /** Opens the environment again, after LMDB has refused to write to it. New reads wait. */
+    public synchronized void reopen() {
+        environment.closeForReopening();
+        environment = Environment.openForWriting(guard, mapBytes);
     }
 
     static ByteBuffer checked(View view) {
         ByteBuffer value = view.value().slice();
         if (!CheckedValue.isIntact(view.key(), value)) {
-            throw new WaystationException(
-                    Category.ERROR, "The state is damaged: restore the store");
+            throw view.damaged("a value has the wrong checksum");
         }
         return value;
     }
@@ -276,10 +290,12 @@ public final class StateEnvironment {
 
     /** Starts a pass over the checksums of all values. */
     public StoreScrub scrub() {
-        ValueScrub values = new ValueScrub(folder, Integer.MAX_VALUE);
+        StoreScrub pages = guard.scrub();
+        ValueScrub values = new ValueScrub(Integer.MAX_VALUE);
         return () -> {
             try (ReadView view = read()) {
-                return values.step(view);
+                long bytes = pages.step();
+                return bytes == StoreScrub.DONE ? values.step(view) : bytes;
             }
         };
     }

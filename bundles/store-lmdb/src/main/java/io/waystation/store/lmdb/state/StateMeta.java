@@ -33,8 +33,7 @@ public record StateMeta(StoredEnd end, long trimmedPosition, boolean isReset) {
         }
         ByteBuffer value = view.value().slice();
         if (value.limit() < LENGTH || !CheckedValue.isIntact(key, value)) {
-            throw new WaystationException(
-                    Category.FATAL, "The state in " + where + " is damaged: restore the store");
+            throw view.damaged("its metadata is invalid");
         }
         value.position(CheckedValue.HEADER_LENGTH);
         int version = value.getInt();

@@ -1,0 +1,16 @@
+package io.waystation.spi.store;
+
+import io.waystation.spi.WaystationException;
+
+/**
+ * A file of a store is missing or does not hold what was written. Repeating the operation does not
+ * help, but another replica or a backup may have the data. The message names the file.
+ */
+public final class StoreDamagedException extends WaystationException {
+    private static final long serialVersionUID = 1;
+
+    /** Creates the error: {@code ERROR} for a failed read, {@code FATAL} if the store must stop. */
+    public StoreDamagedException(Category category, String message) {
+        super(category, message);
+    }
+}

@@ -1,0 +1,53 @@
+package io.waystation.store.lmdb;
+
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.StoreDamage;
+import io.waystation.spi.store.StoreDamagedException;
+import io.waystation.spi.store.StoreScrub;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Verifies a store before a snapshot of it is taken, so that no rebuild copies damage. A large
+ * store takes longer than a peer waits, so the next request continues an unfinished pass.
+ * Thread-safe.
+ */
+final class CopyVerifier {
+    /** Less than half of the time for which peers wait for a snapshot. */
+    static final long ATTEMPT_NS = TimeUnit.MINUTES.toNanos(4);
+
+    private final GroupStore store;
+    private final LongSupplier clockNs;
+    private @Nullable StoreScrub unfinished;
+    private long pausedNs;
+
+    CopyVerifier(GroupStore store, LongSupplier clockNs) {
+        this.store = store;
+        this.clockNs = clockNs;
+    }
+
+    /** Returns if the store is intact; fails with {@code RETRY} if the pass needs more time. */
+    synchronized void verify() {
+        // Peers repeat their requests, and each would read the whole store again.
+        StoreDamage known = store.damage().orElse(null);
+        if (known != null) {
+            throw new StoreDamagedException(Category.ERROR, known.problem());
+        }
+        long startNs = clockNs.getAsLong();
+        StoreScrub pass =
+                unfinished != null && startNs - pausedNs < ATTEMPT_NS ? unfinished : store.scrub();
+        unfinished = null;
+        while (pass.step() != StoreScrub.DONE) {
+            pausedNs = clockNs.getAsLong();
+            if (pausedNs - startNs >= ATTEMPT_NS) {
+                unfinished = pass;
+                throw new WaystationException(Category.RETRY, "The store is still being verified");
+            }
+        }
+    }
+}

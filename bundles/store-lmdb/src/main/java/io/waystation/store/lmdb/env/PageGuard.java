@@ -1,0 +1,162 @@
+package io.waystation.store.lmdb.env;
+
+import io.waystation.spi.store.StoreDamagedException;
+import io.waystation.spi.store.StoreScrub;
+import io.waystation.store.lmdb.env.LmdbFile.Meta;
+import io.waystation.store.lmdb.env.PageDamage.Move;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Keeps LMDB away from the invalid pages of one file, on which it would abort the process. A file
+ * with such pages is no longer written, and its other keys remain readable. Thread-safe.
+ */
+public final class PageGuard {
+    private final Path path;
+    private final StoreHealth health;
+    private final boolean freesValues;
+    private volatile @Nullable PageDamage damage;
+    private volatile boolean isChecked;
+    private volatile boolean isClosed;
+
+    /**
+     * Creates the guard of the environment in a directory.
+     *
+     * @param freesValues whether large values in it are replaced or deleted
+     */
+    public PageGuard(Path directory, StoreHealth health, boolean freesValues) {
+        this.path = directory.resolve(Environment.DATA_FILE);
+        this.health = health;
+        this.freesValues = freesValues;
+    }
+
+    Path directory() {
+        return Folders.parent(path);
+    }
+
+    /** Records that the file is damaged, and returns the error. */
+    public StoreDamagedException damaged(String what) {
+        return health.damaged(path + " is damaged: " + what);
+    }
+
+    public boolean hasInvalidPages() {
+        return damage != null;
+    }
+
+    /** Announces that the file may be deleted, which is then not damage. */
+    public void close() {
+        isClosed = true;
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Throws if invalid pages are known. */
+    public void requireIntact() {
+        PageDamage known = damage;
+        if (known != null) {
+            throw health.damaged(known.problem());
+        }
+    }
+
+    void checkMove(Move move, ByteBuffer key) {
+        PageDamage known = damage;
+        if (known != null && known.blocks(move, key)) {
+            throw health.damaged(known.problem());
+        }
+    }
+
+    /** Checks the meta pages and, if the store's health requires it, all trees. */
+    void checkBeforeOpen() {
+        PageDamage known = damage;
+        if (known == null || !known.isTruncated()) {
+            try (LmdbFile file = LmdbFile.open(path)) {
+                Meta meta = meta(file);
+                // An intact file can be short too: LMDB does not write pages that it freed at once.
+                boolean isShort = meta.lastPage() >= file.length() / meta.pageBytes();
+                if (isShort
+                        || (!isChecked
+                                && health.requiresCheck(
+                                        meta.main().pages() + meta.free().pages()))) {
+                    checkAll(file, meta);
+                }
+            } catch (IOException e) {
+                throw unreadable(e);
+            }
+            known = damage;
+        }
+        if (known != null && known.isTruncated()) {
+            throw health.damaged(known.problem());
+        }
+    }
+
+    private void checkAll(LmdbFile file, Meta meta) throws IOException {
+        PageDamage found = new PageCheck(file, meta, freesValues).run(path);
+        isChecked = true;
+        damage = found;
+        if (found != null) {
+            var unused = health.damaged(found.problem());
+        }
+    }
+
+    private Meta meta(LmdbFile file) throws IOException {
+        Meta meta = file.meta();
+        if (meta == null) {
+            throw damaged("its header is invalid");
+        }
+        return meta;
+    }
+
+    private StoreDamagedException unreadable(IOException e) {
+        return Files.notExists(path)
+                ? health.damaged(path + " is missing")
+                : damaged("it cannot be read (" + e + ")");
+    }
+
+    /** Starts a pass over the trees. The caller holds a read transaction during each step. */
+    public StoreScrub scrub() {
+        return new Pass();
+    }
+
+    private final class Pass implements StoreScrub {
+        private byte @Nullable [] nextKey;
+        private boolean isDone;
+
+        @Override
+        public long step() {
+            requireIntact();
+            if (isDone) {
+                return DONE;
+            }
+            try (LmdbFile file = LmdbFile.open(path)) {
+                Meta meta = file.meta();
+                if (meta == null) {
+                    damage = PageDamage.total(path + " is damaged: its header is invalid");
+                    requireIntact();
+                    return DONE;
+                }
+                PageCheck check = new PageCheck(file, meta, freesValues);
+                check.limit(nextKey, ValueScrub.STEP_BYTES);
+                if (check.run(path) != null) {
+                    // Only a complete walk yields all key ranges.
+                    checkAll(file, meta);
+                    requireIntact();
+                }
+                nextKey = check.nextKey();
+                isDone = nextKey == null;
+                return check.bytes();
+            } catch (IOException e) {
+                if (isClosed) {
+                    return DONE;
+                }
+                throw unreadable(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.waystation.store.lmdb.env;
+
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.StoreDamage;
+import io.waystation.spi.store.StoreDamagedException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Records the damage that any operation finds in one store, and decides which files are checked
+ * before LMDB uses them. Thread-safe.
+ *
+ * <p>Two files in the store's directory outlive the process: {@code damaged} holds the first
+ * finding as text, and {@code in-use} exists while the store is open. Earlier releases ignore both.
+ */
+public final class StoreHealth {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreHealth.class);
+    private static final String DAMAGED = "damaged";
+    private static final String IN_USE = "in-use";
+
+    /** Tree pages that are checked even after a clean stop; bounds the cost of a normal start. */
+    private static final long ROUTINE_PAGES_MAX = 4096;
+
+    /** Null for a copy, in which nothing is written. */
+    private final @Nullable Path directory;
+
+    private final boolean mayHaveAborted;
+    private final AtomicLong routinePagesLeft = new AtomicLong(ROUTINE_PAGES_MAX);
+    private volatile @Nullable StoreDamage damage;
+    private long failedReads;
+    private boolean isClosed;
+
+    private StoreHealth(@Nullable Path directory, boolean mayHaveAborted) {
+        this.directory = directory;
+        this.mayHaveAborted = mayHaveAborted;
+    }
+
+    /** Returns the health of a file that belongs to no open store. It is always checked. */
+    public static StoreHealth ofCopy() {
+        return new StoreHealth(null, true);
+    }
+
+    /** Reads the markers of a locked store, and marks it as in use. */
+    public static StoreHealth open(Path directory) {
+        StoreHealth health = new StoreHealth(directory, Files.exists(directory.resolve(IN_USE)));
+        Path marker = directory.resolve(DAMAGED);
+        if (Files.exists(marker)) {
+            health.damage = new StoreDamage(read(marker), 0);
+        }
+        try {
+            // No fsync: the marker must survive an abort of the process, not a power failure.
+            Files.write(directory.resolve(IN_USE), new byte[0]);
+        } catch (IOException e) {
+            LOG.warn("Cannot create {}: {}", directory.resolve(IN_USE), e.toString());
+        }
+        return health;
+    }
+
+    private static String read(Path marker) {
+        try {
+            return new String(Files.readAllBytes(marker), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return marker + " cannot be read: " + e;
+        }
+    }
+
+    /** Returns whether a file with so many tree pages must be checked before its first use. */
+    boolean requiresCheck(long pages) {
+        return mayHaveAborted
+                || damage != null
+                || routinePagesLeft.getAndUpdate(left -> left < pages ? left : left - pages)
+                        >= pages;
+    }
+
+    public Optional<StoreDamage> damage() {
+        return Optional.ofNullable(damage);
+    }
+
+    /** Records a failed read and returns its error. */
+    public StoreDamagedException damaged(String problem) {
+        return record(new StoreDamagedException(Category.ERROR, problem));
+    }
+
+    /** Records a finding and returns it. Only the first one is written to the disk. */
+    public synchronized StoreDamagedException record(StoreDamagedException found) {
+        // A read that races with closing fails in the same way as one that meets a missing file.
+        if (isClosed || directory == null) {
+            return found;
+        }
+        StoreDamage before = damage;
+        String problem = before == null ? String.valueOf(found.getMessage()) : before.problem();
+        damage = new StoreDamage(problem, ++failedReads);
+        if (before == null) {
+            LOG.error("The store in {} is damaged: {}", directory, problem);
+            try {
+                DurableFiles.replace(directory.resolve(DAMAGED), problem);
+            } catch (IOException e) {
+                LOG.error("Cannot record the damage in {}: {}", directory, e.toString());
+            }
+        }
+        return found;
+    }
+
+    /** Forgets the damage after a complete verification, unless more was found meanwhile. */
+    public synchronized void verified(StoreDamage knownAtStart) {
+        if (directory != null && !isClosed && knownAtStart.equals(damage)) {
+            try {
+                DurableFiles.delete(directory.resolve(DAMAGED));
+            } catch (IOException e) {
+                throw new WaystationException(
+                        Category.RETRY, "Cannot delete " + directory.resolve(DAMAGED), e);
+            }
+            damage = null;
+            LOG.info("The store in {} is no longer damaged", directory);
+        }
+    }
+
+    /** Stops recording and removes the in-use marker. */
+    public synchronized void close() {
+        isClosed = true;
+        try {
+            if (directory != null) {
+                Files.deleteIfExists(directory.resolve(IN_USE));
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot delete {} in {}: {}", IN_USE, directory, e.toString());
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.waystation.store.lmdb.segment;
+
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.StoreScrub;
+import io.waystation.store.lmdb.env.Environment;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+
+/**
+ * One pass over the blocks of a sealed segment with plain reads. It compares their checksums with
+ * those in the segment's {@code checksums} file, or computes them if it has none. Not thread-safe.
+ *
+ * <p>The file is big-endian: magic (8 bytes), length of the data file (int64), the CRC-32C of each
+ * MiB (int32 each), the CRC-32C of all previous bytes (int32). Earlier releases ignore it.
+ */
+final class BlockChecksums implements StoreScrub {
+    static final String FILE = "checksums";
+
+    private static final Logger LOG = LoggerFactory.getLogger(BlockChecksums.class);
+    private static final long MAGIC = 0x57_53_42_4C_4F_43_4B_31L; // WSBLOCK1
+    private static final int BLOCK_BYTES = 1 << 20;
+    private static final int HEADER_LENGTH = 2 * Long.BYTES;
+
+    private final Segment segment;
+    private final Path file;
+    private final long length;
+    private final @Nullable ByteBuffer stored;
+    private final ByteBuffer computed;
+    private final byte[] block = new byte[BLOCK_BYTES];
+    private long offset;
+
+    BlockChecksums(Segment segment) {
+        this.segment = segment;
+        file = segment.folder().resolve(FILE);
+        stored = load(file);
+        length = stored == null ? segment.bytesOnDisk() : stored.getLong(Long.BYTES);
+        computed = ByteBuffer.allocate(fileLength(length)).putLong(MAGIC).putLong(length);
+    }
+
+    private static int fileLength(long dataLength) {
+        return Math.toIntExact(
+                HEADER_LENGTH + (Math.ceilDiv(dataLength, BLOCK_BYTES) + 1) * Integer.BYTES);
+    }
+
+    private static @Nullable ByteBuffer load(Path file) {
+        try {
+            ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(file));
+            int end = in.limit() - Integer.BYTES;
+            if (end >= HEADER_LENGTH
+                    && in.getLong(0) == MAGIC
+                    && in.getInt(end) == crc(in.array(), end)) {
+                return in;
+            }
+            LOG.warn("{} is invalid and is computed again; check the disk", file);
+        } catch (NoSuchFileException sealedByEarlierRelease) {
+            return null;
+        } catch (IOException e) {
+            LOG.warn("{} cannot be read and is computed again: {}", file, e.toString());
+        }
+        return null;
+    }
+
+    @Override
+    public long step() {
+        if (offset == length) {
+            return DONE;
+        }
+        int bytes = (int) Math.min(BLOCK_BYTES, length - offset);
+        try (RandomAccessFile data = open()) {
+            data.seek(offset);
+            data.readFully(block, 0, bytes);
+        } catch (IOException e) {
+            throw segment.damaged("the block at offset " + offset + " cannot be read (" + e + ")");
+        }
+        int crc = crc(block, bytes);
+        if (stored != null && stored.getInt(computed.position()) != crc) {
+            throw segment.damaged("the block at offset " + offset + " has the wrong checksum");
+        }
+        computed.putInt(crc);
+        offset += bytes;
+        return bytes;
+    }
+
+    /** A failure here, such as too many open files, does not prove damage. */
+    private RandomAccessFile open() {
+        Path data = segment.folder().resolve(Environment.DATA_FILE);
+        try {
+            return new RandomAccessFile(data.toFile(), "r");
+        } catch (IOException e) {
+            throw new WaystationException(Category.RETRY, "Cannot open " + data + ": " + e, e);
+        }
+    }
+
+    /** Writes the checksums of a completed pass, unless the segment already has them. */
+    void save() throws IOException {
+        if (stored == null) {
+            int end = computed.position();
+            DurableFiles.replace(file, computed.putInt(end, crc(computed.array(), end)).array());
+        }
+    }
+
+    private static int crc(byte[] bytes, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
+    }
+}

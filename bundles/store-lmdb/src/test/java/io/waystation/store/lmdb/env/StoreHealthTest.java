@@ -1,0 +1,28 @@
+package io.waystation.store.lmdb.env;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+
+/** A normal start checks a bounded number of pages; a start after an abort checks all. */
+final class StoreHealthTest {
+    private static final long LARGE = 1_000_000;
+
+    @Test
+    void largeFilesAreCheckedOnlyAfterAnUncleanStop(@TempDir Path directory) {
+        StoreHealth aborted = StoreHealth.open(directory);
+        assertFalse(aborted.requiresCheck(LARGE));
+        assertTrue(aborted.requiresCheck(3000));
+        assertFalse(aborted.requiresCheck(3000));
+
+        StoreHealth restarted = StoreHealth.open(directory);
+        assertTrue(restarted.requiresCheck(LARGE));
+        restarted.close();
+
+        assertFalse(StoreHealth.open(directory).requiresCheck(LARGE));
+    }
+}
