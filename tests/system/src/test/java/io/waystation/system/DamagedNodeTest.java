@@ -131,7 +131,7 @@ final class DamagedNodeTest extends ClientTest {
                 assertThrows(IllegalStateException.class, () -> node.start());
         String said = String.valueOf(refused.getMessage());
         assertTrue(said.contains(file.toString()), said);
-        assertTrue(said.contains("from a snapshot or from another replica"), said);
+        assertTrue(said.contains("waystation backup restore"), said);
     }
 
     private void sendsAndReads() {

@@ -98,6 +98,16 @@ public final class ReplicaControl {
         return options == null ? Map.of() : options;
     }
 
+    /** As {@link #handOver}; replicas that elect their own master prefer the given successor. */
+    public void handOverTo(NodeId successor) {
+        AttachedReplica attached = participation.attached();
+        if (attached != null && attached.strategy().isSelfElected()) {
+            attached.decisions().handOverSelfElected(successor);
+        } else {
+            handOver();
+        }
+    }
+
     /** Asks for another in-sync replica to become master if this one is. */
     public void handOver() {
         AttachedReplica attached = participation.attached();

@@ -19,6 +19,7 @@ import io.waystation.broker.remoting.jms.JmsProcessor;
 import io.waystation.broker.replica.ReplicaDisks;
 import io.waystation.broker.replica.RestoredStore;
 import io.waystation.broker.replica.StoreCopies;
+import io.waystation.broker.replica.scrub.DamageAlarm;
 import io.waystation.broker.site.OpenReplica;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.spi.NodeId;
@@ -79,6 +80,7 @@ public final class Broker implements AutoCloseable {
     private final @Nullable ReplicaHome home;
 
     private final MastershipHandOver handOver;
+    private final DamageAlarm damageAlarm;
     private volatile @Nullable RequestHandler requests;
     private volatile @Nullable Runnable whenReady;
 
@@ -135,6 +137,8 @@ public final class Broker implements AutoCloseable {
                             ? null
                             : new ReplicaHome(options, node, engine, store);
             handOver = new MastershipHandOver(engine, clock, home);
+            damageAlarm = new DamageAlarm(options.node(), store, engine.alarms(), home == null);
+            damageAlarm.update();
             strategies =
                     new GroupStrategies(
                             options.group(),
@@ -312,6 +316,7 @@ public final class Broker implements AutoCloseable {
 
     private void tickPulls() {
         services.expireRequests();
+        damageAlarm.update();
         timers.schedule(PULL_TICK_NS, this::tickPulls);
     }
 

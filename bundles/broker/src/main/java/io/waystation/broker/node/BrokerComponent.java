@@ -121,6 +121,7 @@ public final class BrokerComponent {
                                 .toList();
         sites = context.registerService(SiteGroups.class, replicas, null);
         groups.onHealthChange(this::publishHealth);
+        publishHealth();
         backups =
                 context.registerService(
                         GroupBackups.class,

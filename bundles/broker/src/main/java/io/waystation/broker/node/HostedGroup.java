@@ -9,6 +9,8 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.site.SiteGroup;
+import io.waystation.spi.store.StoreDamage;
+import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +40,7 @@ public final class HostedGroup implements AutoCloseable {
     private final NodeServices node;
     private final SerialExecutor executor;
     private final HostedSite site;
+    private final StoreRecovery recovery;
     private final Set<ReplicationStrategy> strategies = new LinkedHashSet<>();
     private @Nullable Broker broker;
     private boolean isClosed;
@@ -70,20 +73,44 @@ public final class HostedGroup implements AutoCloseable {
                         node.stores(),
                         node.environment().features(),
                         new SeedHost());
+        executor = node.environment().executor("group-" + options.group() + "-lives", TASKS_MAX);
+        recovery = new StoreRecovery(node, executor, this::reopen);
+        try {
+            start();
+        } catch (RuntimeException e) {
+            executor.close();
+            throw e;
+        }
+    }
+
+    private void start() {
         if (site.isRetired()) {
             LOG.warn(
                     "Group {} stays closed until the DR link has finished seeding it",
                     options.group());
-            whenReady.accept(
-                    options.group()
-                            + "@"
-                            + options.advertisedHost()
-                            + ":"
-                            + options.bind().getPort());
         } else {
-            broker = open();
+            try {
+                broker = open();
+                return;
+            } catch (StoreDamagedException e) {
+                if (options.replicas().isAlone()) {
+                    throw StoreRecovery.explain(options, e);
+                }
+                reportDamage(e);
+                executor.execute(() -> recovery.begin(options, String.valueOf(e.getMessage())));
+            }
         }
-        executor = node.environment().executor("group-" + options.group() + "-lives", TASKS_MAX);
+        // The node's other groups and its voter must not wait for this replica.
+        whenReady.accept(
+                options.group() + "@" + options.advertisedHost() + ":" + options.bind().getPort());
+    }
+
+    private void reportDamage(StoreDamagedException damage) {
+        String reason = String.valueOf(StoreRecovery.explain(options, damage).getMessage());
+        if (!reason.equals(stopReason)) {
+            LOG.error("{}", reason);
+        }
+        report(reason);
     }
 
     /** Returns this replica as a DR link sees it. */
@@ -150,6 +177,7 @@ public final class HostedGroup implements AutoCloseable {
             broker = null;
         }
         executor.close();
+        recovery.close();
         if (last != null) {
             close(last);
         }
@@ -176,8 +204,15 @@ public final class HostedGroup implements AutoCloseable {
 
     private void failed(Broker stopped, String reason) {
         report(reason);
-        if (mayReopen(stopped)) {
+        if (!mayReopen(stopped)) {
+            return;
+        }
+        StoreDamage damage = stopped.replica().store().damage().orElse(null);
+        if (damage == null || options.replicas().isAlone()) {
             retry(this::replace);
+        } else if (stopped == broker()) {
+            // A restart would meet the same damage again.
+            closeAnd(() -> recovery.begin(options, damage.problem()));
         }
     }
 
@@ -207,11 +242,16 @@ public final class HostedGroup implements AutoCloseable {
     }
 
     private void close(Broker closing) {
+        closing.replica().store().cancelVerification();
         site.closing();
         closing.close();
     }
 
     private void replace() {
+        closeAnd(this::reopen);
+    }
+
+    private void closeAnd(Runnable next) {
         Broker old;
         synchronized (this) {
             old = broker;
@@ -225,7 +265,7 @@ public final class HostedGroup implements AutoCloseable {
             }
             // Closing flushes once more.
             if (mayReopen(old)) {
-                reopen();
+                next.run();
             }
         }
     }
@@ -235,6 +275,13 @@ public final class HostedGroup implements AutoCloseable {
             Broker next = open();
             if (!use(next)) {
                 close(next);
+            }
+        } catch (StoreDamagedException e) {
+            reportDamage(e);
+            if (options.replicas().isAlone()) {
+                retry(this::reopen);
+            } else {
+                recovery.begin(options, String.valueOf(e.getMessage()));
             }
         } catch (RuntimeException e) {
             LOG.error("Group {} cannot be opened on this node", options.group(), e);

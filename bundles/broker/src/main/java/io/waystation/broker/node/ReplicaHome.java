@@ -67,7 +67,12 @@ final class ReplicaHome implements AutoCloseable {
         this.rebuilds = new Rebuilds(engine, copies);
         this.verifier =
                 new ReplicaVerifier(
-                        engine, store, node.transport(), node.environment(), quarantine, rebuilds);
+                        engine,
+                        store,
+                        node.transport(),
+                        node.environment(),
+                        new ReplicaVerifier.Repairs(
+                                quarantine, rebuilds, options.replicas().options()));
         this.disks = new ReplicaDisks(engine, node.transport());
     }
 

@@ -81,13 +81,6 @@ public final class ReplicaMaintenance {
 
     /** Returns this replica for the scrubber. */
     public ScrubTarget scrubTarget() {
-        ReplicaVerifier peers = verifier;
-        return new ScrubTarget(
-                options.group(),
-                options.node(),
-                store,
-                options.folder(),
-                engine.alarms(),
-                peers == null ? null : () -> peers.repairDamage(options.replicas().options()));
+        return new ScrubTarget(options.group(), store, options.folder());
     }
 }

@@ -50,6 +50,18 @@ public final class Rebuilds {
         rebuildStopped(master, true);
     }
 
+    /** Reopens a stopped replica on its own store, because no peer can provide a copy. */
+    public void abandon() {
+        Runnable reopen = whenRebuilt;
+        if (reopen != null) {
+            LOG.warn(
+                    "Group {}: no healthy replica can provide a copy; rejoining with the damaged"
+                        + " store",
+                    engine.setup().group());
+            reopen.run();
+        }
+    }
+
     private void rebuildStopped(NodeId master, boolean isDamaged) {
         Runnable reopen = whenRebuilt;
         if (reopen != null) {

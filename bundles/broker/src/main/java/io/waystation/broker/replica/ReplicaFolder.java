@@ -4,6 +4,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.mastership.ReplicaIdentity;
+import io.waystation.spi.store.StoreDamagedException;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +71,8 @@ public final class ReplicaFolder {
         }
         String id = Files.readString(path, StandardCharsets.ISO_8859_1);
         if (id.isBlank() || id.length() > ID_BYTES_MAX) {
-            throw new IOException(path + " does not hold the id of a replica");
+            throw new StoreDamagedException(
+                    Category.FATAL, path + " does not hold the id of a replica");
         }
         return id;
     }

@@ -50,9 +50,9 @@ public final class CommittedMark implements SnapshotStorage {
     public boolean init(Void nothing) {
         SnapshotMeta mark = read();
         long first = messages.bounds().firstIndex();
-        LogFrame frame = messages.read(first);
         long marked = mark == null ? 0 : mark.getLastIncludedIndex();
-        if (first > marked + 1 && frame != null) {
+        LogFrame frame = first > marked + 1 ? messages.read(first) : null;
+        if (frame != null) {
             SnapshotMeta.Builder moved =
                     mark == null ? SnapshotMeta.newBuilder().addAllPeers(voters) : mark.toBuilder();
             write(

@@ -3,6 +3,7 @@ package io.waystation.raft.storage;
 import com.alipay.sofa.jraft.entity.LogEntry;
 
 import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,14 @@ public interface FrameOwner {
      * thread.
      */
     @Nullable LogEntry trimmed(long index);
+
+    /**
+     * Returns what SOFAJRaft is given for a frame that cannot be read; by default it gets the
+     * error. Any thread.
+     */
+    default LogEntry damaged(long index, StoreDamagedException damage) {
+        throw damage;
+    }
 
     /** Frames were appended, and are durable. */
     void appended();

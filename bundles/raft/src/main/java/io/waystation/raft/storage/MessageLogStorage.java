@@ -11,6 +11,7 @@ import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,7 +84,12 @@ public final class MessageLogStorage implements LogStorage {
 
     @Override
     public @Nullable LogEntry getEntry(long index) {
-        LogFrame frame = index < owner.firstIndex() ? null : messages.read(index);
+        LogFrame frame;
+        try {
+            frame = index < owner.firstIndex() ? null : messages.read(index);
+        } catch (StoreDamagedException damage) {
+            return owner.damaged(index, damage);
+        }
         return frame == null ? owner.trimmed(index) : frames.entry(ofGroup(frame));
     }
 

@@ -10,6 +10,7 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -56,9 +57,22 @@ public final class OwnedFrames implements FrameOwner {
 
     @Override
     public @Nullable LogEntry trimmed(long index) {
-        if (index <= 0 || index >= firstIndex()) {
-            return null;
+        return index <= 0 || index >= firstIndex() ? null : placeholder(index);
+    }
+
+    /**
+     * Treats an applied frame as trimmed, so that the replay after a start passes it and no
+     * follower receives it. The last frame is excluded, because votes compare its term.
+     */
+    @Override
+    public LogEntry damaged(long index, StoreDamagedException damage) {
+        if (index > messages.appliedIndex() || index >= messages.bounds().lastIndex()) {
+            throw damage;
         }
+        return placeholder(index);
+    }
+
+    private static LogEntry placeholder(long index) {
         LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_NO_OP);
         entry.setId(new LogId(index, TRIMMED_TERM));
         return entry;

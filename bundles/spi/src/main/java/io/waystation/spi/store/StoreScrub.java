@@ -9,8 +9,9 @@ public interface StoreScrub {
     /**
      * Verifies about one more mebibyte, and returns the number of bytes read or {@link #DONE}.
      *
-     * @throws io.waystation.spi.WaystationException {@code RETRY} if the store has been closed; any
-     *     other category reports damage
+     * @throws io.waystation.spi.WaystationException {@code RETRY} if the store has been closed
+     * @throws StoreDamagedException if the pass has found damage, which the store then {@linkplain
+     *     GroupStore#damage remembers}
      */
     long step();
 }

@@ -18,6 +18,7 @@ import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ZonePolicy;
+import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -292,14 +293,23 @@ final class MasterRole implements Role {
     private List<LogFrame> framesFrom(long index, long last) {
         List<LogFrame> frames = new ArrayList<>();
         int bytes = 0;
-        LogFrame frame = log.read(index);
+        LogFrame frame = intactFrame(index);
         while (frame != null
                 && (frames.isEmpty() || bytes + frame.payload().remaining() <= MESSAGE_BYTES)) {
             frames.add(frame);
             bytes += frame.payload().remaining();
-            frame = frame.index() < last ? log.read(frame.index() + 1) : null;
+            frame = frame.index() < last ? intactFrame(frame.index() + 1) : null;
         }
         return frames;
+    }
+
+    /** Damage stalls one catch-up, not this master; the store reports it. */
+    private @Nullable LogFrame intactFrame(long index) {
+        try {
+            return log.read(index);
+        } catch (StoreDamagedException recorded) {
+            return null;
+        }
     }
 
     private void heartbeat(Follower follower) {

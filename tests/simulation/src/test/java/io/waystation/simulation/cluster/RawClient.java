@@ -16,6 +16,8 @@ import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RemotingClient;
 import io.waystation.wire.net.RemotingOptions;
 
+import org.jspecify.annotations.Nullable;
+
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -128,6 +130,16 @@ final class RawClient implements AutoCloseable {
         }
     }
 
+    /** Returns the body at an offset of queue 0, or null if the pull fails or finds nothing. */
+    @Nullable String tryRead(String topic, long offset) throws Exception {
+        RemotingCommand response = call(pullRequest(topic, offset, 1));
+        ByteBuffer in = ByteBuffer.wrap(response.bodyBytes());
+        response.release();
+        return response.code() == ResponseCode.SUCCESS
+                ? StandardCharsets.UTF_8.decode(new StoredMessage().wrap(in, 0).body()).toString()
+                : null;
+    }
+
     /** Makes a master apply its retention policy now. */
     void applyRetention() throws Exception {
         call(RemotingCommand.request(RequestCode.DELETE_EXPIRED_COMMITLOG)).release();
@@ -197,12 +209,16 @@ final class RawClient implements AutoCloseable {
     }
 
     static RemotingCommand pullRequest(String topic, long offset) {
+        return pullRequest(topic, offset, 1_000);
+    }
+
+    private static RemotingCommand pullRequest(String topic, long offset, int messagesMax) {
         return RemotingCommand.request(RequestCode.PULL_MESSAGE)
                 .add("consumerGroup", "C")
                 .add("topic", topic)
                 .add("queueId", 0)
                 .add("queueOffset", offset)
-                .add("maxMsgNums", 1_000)
+                .add("maxMsgNums", messagesMax)
                 .add("sysFlag", 0x4)
                 .add("commitOffset", 0)
                 .add("suspendTimeoutMillis", 0)

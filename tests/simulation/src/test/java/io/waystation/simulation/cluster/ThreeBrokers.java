@@ -125,6 +125,12 @@ final class ThreeBrokers implements AutoCloseable {
         return open(node);
     }
 
+    /** Starts a node whose store may not open. */
+    HostedGroup startHosted(NodeId node) {
+        heal(node);
+        return host(node);
+    }
+
     /** Starts a node that reaches neither the controller nor the other replicas. */
     void startPartitioned(NodeId node) {
         cut(node);
@@ -132,6 +138,10 @@ final class ThreeBrokers implements AutoCloseable {
     }
 
     private Broker open(NodeId node) {
+        return Objects.requireNonNull(host(node).broker());
+    }
+
+    private HostedGroup host(NodeId node) {
         NodeTransport transport = network.transport(node);
         List<ReplicationStrategy> there =
                 strategies.stream().map(strategy -> strategy.apply(transport)).toList();
@@ -157,10 +167,10 @@ final class ThreeBrokers implements AutoCloseable {
                                 new ThreadEnvironment((name, failure) -> failure.printStackTrace()),
                                 threads),
                         endpoint -> {});
-        Broker first = Objects.requireNonNull(group.broker());
+
         there.forEach(group::attach);
         running.put(node, group);
-        return first;
+        return group;
     }
 
     private BrokerOptions options(NodeId node, String strategy) {

@@ -30,6 +30,9 @@ public final class Scrubber implements AutoCloseable {
     /** An empty file in the store, modified at the end of each pass that found no damage. */
     private static final String MARKER = "scrubbed";
 
+    /** A damaged replica is verified again sooner, because retention may have deleted the file. */
+    private static final long DAMAGED_INTERVAL_MS = TimeUnit.HOURS.toMillis(1);
+
     private static final int TASKS_MAX = 16;
 
     private final Options options;
@@ -66,12 +69,17 @@ public final class Scrubber implements AutoCloseable {
 
     private void startNext() {
         replicas.get().stream()
-                .filter(
-                        replica ->
-                                Math.abs(clock.wallMs() - lastPassMs(replica))
-                                        >= options.intervalMs)
+                .filter(this::isDue)
                 .min(Comparator.comparingLong(this::lastPassMs))
                 .ifPresentOrElse(replica -> step(replica, replica.store().scrub(), 0), this::idle);
+    }
+
+    private boolean isDue(ScrubTarget replica) {
+        long sinceMs = Math.abs(clock.wallMs() - lastPassMs(replica));
+        return sinceMs >= options.intervalMs
+                || (replica.store().damage().isPresent()
+                        && (sinceMs >= DAMAGED_INTERVAL_MS
+                                || !endedMs.containsKey(replica.group())));
     }
 
     private long lastPassMs(ScrubTarget replica) {
@@ -93,12 +101,12 @@ public final class Scrubber implements AutoCloseable {
                     "Group {}: the scrub verified {} bytes and found no damage",
                     replica.group(),
                     verifiedBytes);
-            replica.alarms().clear(ScrubTarget.ALARM, replica.node().value());
+
             DurableFiles.replace(replica.directory().resolve(MARKER), "");
         } catch (WaystationException e) {
             if (e.category() != Category.RETRY) {
                 endedMs.put(replica.group(), clock.wallMs());
-                replica.reportDamage(String.valueOf(e.getMessage()));
+                LOG.error("Group {}: the scrub failed: {}", replica.group(), e.getMessage());
             }
         } catch (IOException | RuntimeException e) {
             endedMs.put(replica.group(), clock.wallMs());

@@ -33,13 +33,17 @@ sealed interface DigestMessage {
         DISPUTED,
         /** The sender's log is wrong. */
         DIVERGED,
-        /** The sender's files are damaged, and it is being rebuilt. */
+        /** The sender's files are damaged; it is rebuilt when the group can spare it. */
         DAMAGED
     }
 
     /** Requests the digests of the newest applied frames in a range. */
     record Request(long id, State state, long afterIndex, long throughIndex)
-            implements DigestMessage {}
+            implements DigestMessage {
+        Request with(State other) {
+            return new Request(id, other, afterIndex, throughIndex);
+        }
+    }
 
     /**
      * The response to the request with the same id.

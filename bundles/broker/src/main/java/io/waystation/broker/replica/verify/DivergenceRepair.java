@@ -26,6 +26,9 @@ final class DivergenceRepair {
     /** After so many rounds, a diverged peer that had decided to stop is out of the in-sync set. */
     private static final int SETTLING_ROUNDS = 3;
 
+    /** After so many rounds without a healthy source, a damaged replica returns to its group. */
+    private static final int SOURCELESS_ROUNDS_MAX = 20;
+
     /** Stands for the wrong frame of a replica whose log is right but whose files are damaged. */
     static final long NO_WRONG_FRAME = Long.MAX_VALUE;
 
@@ -34,6 +37,7 @@ final class DivergenceRepair {
     private final MessageLog log;
     private final Quarantine quarantine;
     private final Rebuilds rebuilds;
+    private final PeerHealth health;
     private final Map<NodeId, Response> responses = new TreeMap<>();
     private long firstWrongIndex;
 
@@ -41,6 +45,7 @@ final class DivergenceRepair {
     private long searchIndex;
 
     private int rounds;
+    private int sourcelessRounds;
     private boolean isQuarantined;
     private volatile boolean isStopped;
 
@@ -49,7 +54,9 @@ final class DivergenceRepair {
             MessageLog log,
             long wrongIndex,
             Quarantine quarantine,
-            Rebuilds rebuilds) {
+            Rebuilds rebuilds,
+            PeerHealth health) {
+        this.health = health;
         this.self = engine.setup().node();
         this.engine = engine;
         this.log = log;
@@ -101,17 +108,36 @@ final class DivergenceRepair {
                             find(peers, peer -> !peer.isDiverged()),
                             remaining(peers),
                             () -> isStopped = true);
-        } else if (master != null && searchIndex == 0) {
+        }
+        if (firstWrongIndex == NO_WRONG_FRAME) {
+            rebuildDamaged(peers);
+        } else if (isStopped && master != null && searchIndex == 0) {
             if (!isQuarantined) {
                 long from = Math.max(firstWrongIndex, log.bounds().firstIndex());
                 quarantine.keep(engine.status().term(), log.behind(from - 1));
                 isQuarantined = true;
             }
-            if (firstWrongIndex == NO_WRONG_FRAME) {
-                rebuilds.rebuildDamaged(master);
-            } else {
-                rebuilds.rebuildStopped(master);
-            }
+            rebuilds.rebuildStopped(master);
+        }
+    }
+
+    /**
+     * Copies a healthy in-sync replica, preferably the master. If that turns out to be damaged too,
+     * this replica may have the only copy of some messages, and must serve them again.
+     */
+    private void rebuildDamaged(Map<NodeId, Response> peers) {
+        Set<NodeId> sources = new TreeSet<>();
+        peers.values().forEach(response -> sources.addAll(response.inSync()));
+        sources.removeIf(node -> !peers.containsKey(node) || !health.isHealthy(node));
+        NodeId master = find(peers, Response::isFromMaster);
+        sourcelessRounds = sources.isEmpty() ? sourcelessRounds + 1 : 0;
+        if (sourcelessRounds == SOURCELESS_ROUNDS_MAX) {
+            rebuilds.abandon();
+        } else if (isStopped && !sources.isEmpty()) {
+            rebuilds.rebuildDamaged(
+                    master != null && sources.contains(master)
+                            ? master
+                            : sources.iterator().next());
         }
     }
 

@@ -5,6 +5,7 @@ import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +22,9 @@ record FrameDigest(long index, Term term, long position, int checksum) {
     static final int WINDOW_FRAMES_MAX = 256;
     private static final int WINDOW_BYTES = 1 << 20;
 
-    /** Returns null if the log does not hold the frame. */
+    /** Returns null if the log does not hold the frame intact. */
     static @Nullable FrameDigest read(MessageLog log, long index) {
-        LogFrame frame = log.read(index);
+        LogFrame frame = intactFrame(log, index);
         return frame == null ? null : of(frame);
     }
 
@@ -33,7 +34,7 @@ record FrameDigest(long index, Term term, long position, int checksum) {
         long bytes = 0;
         long floor = Math.max(afterIndex, throughIndex - WINDOW_FRAMES_MAX);
         for (long index = throughIndex; index > floor && bytes < WINDOW_BYTES; index--) {
-            LogFrame frame = log.read(index);
+            LogFrame frame = intactFrame(log, index);
             if (frame == null) {
                 break;
             }
@@ -41,6 +42,15 @@ record FrameDigest(long index, Term term, long position, int checksum) {
             digests.add(of(frame));
         }
         return digests;
+    }
+
+    /** The store has recorded any damage; peers must still get their responses. */
+    private static @Nullable LogFrame intactFrame(MessageLog log, long index) {
+        try {
+            return log.read(index);
+        } catch (StoreDamagedException recorded) {
+            return null;
+        }
     }
 
     private static FrameDigest of(LogFrame frame) {

@@ -16,6 +16,7 @@ import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.Quarantine;
 import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.StoreDamage;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
@@ -32,15 +33,15 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Continuously compares the positions and checksums of a replica's committed records with those of
- * its peers, under any strategy, and repairs the replica if it has diverged. Uses its own thread
- * and channel; nothing is sent to a node that has not opened the channel. Thread-safe.
+ * its peers, under any strategy, and repairs the replica if it has diverged or is damaged. Uses its
+ * own thread and channel; nothing is sent to a node that has not opened the channel. Thread-safe.
  */
 public final class ReplicaVerifier implements AutoCloseable {
     /** Kind of the alarm; its subject is the diverged replica's node. */
     public static final String ALARM = "REPLICA_DIVERGED";
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaVerifier.class);
-    private static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A rebuild can be over before a console polls, so the master keeps the alarm for a while. */
     private static final long ALARM_MS = TimeUnit.HOURS.toMillis(1);
@@ -59,7 +60,9 @@ public final class ReplicaVerifier implements AutoCloseable {
     private final SerialExecutor executor;
     private final NodeChannel channel;
     private final List<CatchUp> catchUps = new ArrayList<>();
-    private @Nullable RepairReadiness damage;
+    private final PeerHealth health = new PeerHealth();
+    private final DamagePolicy damage;
+    private final GroupOptions defaults;
     private @Nullable DivergenceRepair repair;
 
     /** Changes whenever earlier responses must be ignored. */
@@ -70,19 +73,27 @@ public final class ReplicaVerifier implements AutoCloseable {
     /** Messages can arrive before the constructor has the channel. */
     private volatile boolean isOpen;
 
+    /**
+     * What a repair needs.
+     *
+     * @param defaults this node's options for the group
+     */
+    public record Repairs(Quarantine quarantine, Rebuilds rebuilds, GroupOptions defaults) {}
+
     /** Starts verifying. Call before a strategy is attached; the store must outlive this. */
     public ReplicaVerifier(
             GroupEngine engine,
             GroupStore store,
             NodeTransport transport,
             NodeEnvironment environment,
-            Quarantine quarantine,
-            Rebuilds rebuilds) {
+            Repairs repairs) {
         this.engine = engine;
         this.store = store;
         this.transport = transport;
-        this.quarantine = quarantine;
-        this.rebuilds = rebuilds;
+        quarantine = repairs.quarantine;
+        rebuilds = repairs.rebuilds;
+        defaults = repairs.defaults;
+        damage = new DamagePolicy(transport.self(), health);
         detector = new DivergenceDetector(store);
         requestId = environment.random().nextLong();
         byte[] wrongIndex = store.log().meta().get(DIVERGED);
@@ -91,14 +102,13 @@ public final class ReplicaVerifier implements AutoCloseable {
         }
         GroupName group = engine.setup().group();
         executor = environment.executor("group-" + group + "-verifier", TASKS_MAX);
-        channel = transport.open("verify/" + group, new Listener());
+        channel = transport.open(channelName(group), new Listener());
         isOpen = true;
         executor.schedule(ROUND_NS, this::tick);
     }
 
-    /** Rebuilds this replica, whose files are damaged, as soon as the group can spare it. */
-    public void repairDamage(GroupOptions defaults) {
-        executor.execute(() -> damage = new RepairReadiness(engine, defaults));
+    static String channelName(GroupName group) {
+        return "verify/" + group;
     }
 
     /**
@@ -139,15 +149,8 @@ public final class ReplicaVerifier implements AutoCloseable {
             return;
         }
         catchUps.removeIf(wait -> wait.poll(engine.status()));
-        if (damage != null && damage.endRound()) {
-            requestId++;
-            repair =
-                    new DivergenceRepair(
-                            engine,
-                            store.log(),
-                            DivergenceRepair.NO_WRONG_FRAME,
-                            quarantine,
-                            rebuilds);
+        store.damage().ifPresent(this::actOnDamage);
+        if (repair != null) {
             return;
         }
         detector.endRound()
@@ -162,10 +165,26 @@ public final class ReplicaVerifier implements AutoCloseable {
                         });
     }
 
-    private void beginRepair(long wrongIndex) {
+    private void actOnDamage(StoreDamage found) {
+        GroupStatus own = engine.status();
+        int minInSync = defaults.with(engine.control().options()).minInSync();
+        Set<NodeId> inSync = own.role() == GroupStatus.Role.MASTER ? own.inSync() : Set.of();
+        switch (damage.endRound(inSync, minInSync, found.failedReads())) {
+            case DamagePolicy.HandOver step -> engine.control().handOverTo(step.successor());
+            case DamagePolicy.Leave step -> startRepair(DivergenceRepair.NO_WRONG_FRAME);
+            case DamagePolicy.Stay step -> {}
+        }
+    }
+
+    private DivergenceRepair startRepair(long wrongIndex) {
         requestId++;
-        repair = new DivergenceRepair(engine, store.log(), wrongIndex, quarantine, rebuilds);
-        repair.endRound();
+        repair =
+                new DivergenceRepair(engine, store.log(), wrongIndex, quarantine, rebuilds, health);
+        return repair;
+    }
+
+    private void beginRepair(long wrongIndex) {
+        startRepair(wrongIndex).endRound();
         engine.alarms().raise(alarm(transport.self()));
     }
 
@@ -185,6 +204,9 @@ public final class ReplicaVerifier implements AutoCloseable {
     private void sendRequest(NodeId peer) {
         Request request =
                 repair == null ? detector.request(requestId, peer) : repair.request(requestId);
+        if (repair == null && store.damage().isPresent()) {
+            request = request.with(State.DAMAGED);
+        }
         channel.send(peer, request.encode());
     }
 
@@ -201,7 +223,7 @@ public final class ReplicaVerifier implements AutoCloseable {
             if (response.isFromMaster()) {
                 catchUps.forEach(wait -> wait.masterIsAt(response.appliedPosition()));
             }
-            if (damage != null) {
+            if (store.damage().isPresent()) {
                 damage.accept(peer, response);
             }
             detector.accept(peer, response);
@@ -211,6 +233,7 @@ public final class ReplicaVerifier implements AutoCloseable {
     }
 
     private void respond(NodeId peer, Request request) {
+        health.reported(peer, request.state());
         GroupStatus status = engine.status();
         boolean isMaster = repair == null && status.role() == GroupStatus.Role.MASTER;
         if (request.state() == State.DISPUTED) {
@@ -222,8 +245,8 @@ public final class ReplicaVerifier implements AutoCloseable {
                     .raise(
                             ScrubTarget.alarm(
                                     peer,
-                                    "It is rebuilt from the master. Check that node's log and"
-                                            + " disk."),
+                                    "It is rebuilt when the group can spare it. Check that node's"
+                                        + " log and disk."),
                             ALARM_MS);
         }
         long throughIndex = Math.min(request.throughIndex(), store.appliedIndex());
@@ -266,7 +289,7 @@ public final class ReplicaVerifier implements AutoCloseable {
 
         @Override
         public void disconnected(NodeId peer) {
-            // The next round repeats the request.
+            health.forget(peer);
         }
     }
 }

@@ -131,7 +131,7 @@ final class JournalDamageTest {
     }
 
     @Test
-    void tellsFileOffsetAndWhatToDo() {
+    void tellsFileAndOffset() {
         DiskImage image = write(false);
         Path path = FOLDER.resolve(FileNames.live(1));
         byte[] bytes = image.files().get(path);
@@ -141,7 +141,7 @@ final class JournalDamageTest {
         String message = assertRefused("first frame");
         assertTrue(message.contains(path.toString()), message);
         assertTrue(message.contains("offset 4096, index 1"), message);
-        assertTrue(message.contains("rebuild this replica"), message);
+
         assertTrue(files.operations().isEmpty(), "something was changed");
     }
 

@@ -1,0 +1,116 @@
+package io.waystation.broker.replica.verify;
+
+import io.waystation.broker.replica.verify.DigestMessage.Response;
+import io.waystation.spi.NodeId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides, once per round, what a damaged replica does. Unlike a diverged one it is still useful:
+ * it may have the only copy of what is damaged elsewhere, and writes may need it. Not thread-safe.
+ */
+final class DamagePolicy {
+    private static final int HAND_OVER_ROUNDS = 20;
+
+    /** If so many hand-overs have not helped, every replica may have the same damage. */
+    private static final int QUICK_HAND_OVERS_MAX = 6;
+
+    private static final int SLOW_HAND_OVER_ROUNDS = 1_200;
+
+    /** Long enough to learn that another damaged replica has just decided to leave. */
+    private static final int LEAVE_ROUNDS = 3;
+
+    private final NodeId self;
+    private final PeerHealth health;
+    private final Map<NodeId, Response> responses = new TreeMap<>();
+    private long failedReadsSeen;
+    private int handOvers;
+    private int roundsUntilHandOver;
+    private int roundsReadyToLeave;
+
+    /** The outcome of a round. */
+    sealed interface Step {}
+
+    /** Keep serving. */
+    record Stay() implements Step {}
+
+    /** Ask another in-sync replica to become master. */
+    record HandOver(NodeId successor) implements Step {}
+
+    /** Leave the group to be rebuilt. */
+    record Leave() implements Step {}
+
+    DamagePolicy(NodeId self, PeerHealth health) {
+        this.self = self;
+        this.health = health;
+    }
+
+    void accept(NodeId peer, Response response) {
+        responses.put(peer, response);
+    }
+
+    /**
+     * Ends a round.
+     *
+     * @param ownInSync the in-sync set if this replica is master, otherwise empty
+     * @param failedReads the store's count of reads that have met damage
+     */
+    Step endRound(Set<NodeId> ownInSync, int minInSync, long failedReads) {
+        Set<NodeId> inSync = new TreeSet<>(ownInSync);
+        responses.values().forEach(response -> inSync.addAll(response.inSync()));
+        List<NodeId> staying =
+                responses.entrySet().stream()
+                        .filter(peer -> inSync.contains(peer.getKey()))
+                        .filter(peer -> !peer.getValue().isDiverged())
+                        .map(Map.Entry::getKey)
+                        .toList();
+        boolean mayLeave =
+                ownInSync.isEmpty()
+                        && staying.size() >= minInSync
+                        && staying.stream().anyMatch(health::isHealthy)
+                        && staying.stream().noneMatch(this::leavesFirst);
+        responses.clear();
+        roundsUntilHandOver = Math.max(0, roundsUntilHandOver - 1);
+        roundsReadyToLeave = mayLeave ? roundsReadyToLeave + 1 : 0;
+        if (ownInSync.isEmpty()) {
+            failedReadsSeen = failedReads;
+            return roundsReadyToLeave >= LEAVE_ROUNDS ? new Leave() : new Stay();
+        }
+        NodeId successor = roundsUntilHandOver > 0 ? null : successor(staying, failedReads);
+        if (successor == null) {
+            return new Stay();
+        }
+        failedReadsSeen = failedReads;
+        roundsUntilHandOver =
+                ++handOvers < QUICK_HAND_OVERS_MAX ? HAND_OVER_ROUNDS : SLOW_HAND_OVER_ROUNDS;
+        return new HandOver(successor);
+    }
+
+    /** Damaged slaves leave one at a time, in the order of their ids. */
+    private boolean leavesFirst(NodeId peer) {
+        Response response = responses.get(peer);
+        return !health.isHealthy(peer)
+                && peer.compareTo(self) < 0
+                && response != null
+                && !response.isFromMaster();
+    }
+
+    /** If reads fail here, even a damaged peer is better: its damage is probably elsewhere. */
+    private @Nullable NodeId successor(List<NodeId> staying, long failedReads) {
+        NodeId healthy = staying.stream().filter(health::isHealthy).findFirst().orElse(null);
+        if (healthy != null || staying.isEmpty() || failedReads == failedReadsSeen) {
+            return healthy;
+        }
+        // The next one in a ring, so that each gets its turn.
+        return staying.stream()
+                .filter(peer -> peer.compareTo(self) > 0)
+                .findFirst()
+                .orElse(staying.getFirst());
+    }
+}

@@ -1,0 +1,329 @@
+package io.waystation.simulation.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.group.GroupStatus.Role;
+import io.waystation.broker.node.Broker;
+import io.waystation.broker.node.HostedGroup;
+import io.waystation.broker.replica.RetainedStore;
+import io.waystation.broker.replica.RetainedStores;
+import io.waystation.broker.replica.scrub.ScrubTarget;
+import io.waystation.spi.NodeId;
+import io.waystation.wire.ResponseCode;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Damage that a reader, a peer or a start finds is repaired, and never costs the good copy. */
+class DamagedReplicaTest {
+    private static final String TOPIC = "T";
+    private static final NodeId N1 = ThreeBrokers.NODES.get(0);
+    private static final NodeId N2 = ThreeBrokers.NODES.get(1);
+    private static final NodeId N3 = ThreeBrokers.NODES.get(2);
+
+    /** Together more than a store keeps in memory, and than replicas compare at a start. */
+    private static final int MESSAGES = 40;
+
+    private static final String PADDING = "x".repeat(70_000);
+
+    private final ThreeBrokers brokers;
+    private final GroupOperator operator;
+    private final Map<Long, String> sent = new TreeMap<>();
+
+    DamagedReplicaTest(@TempDir Path directory) {
+        brokers = GroupOperator.startBrokers(directory);
+        operator = new GroupOperator(brokers);
+    }
+
+    @AfterEach
+    void close() {
+        brokers.close();
+    }
+
+    @Test
+    void aReaderGetsEverythingAfterABitFlipsOnTheMaster() throws Exception {
+        readerFindsDamage("sync");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"async", "raft"})
+    @Tag("full")
+    void readerFindsDamage(String strategy) throws Exception {
+        fill(strategy);
+        brokers.controller().grantHandOversTo(N2);
+        flip(N1, 3);
+        assertEquals(sent, consume());
+        assertRepaired(N1);
+        assertTrue(reportsDamage(brokers.awaitSettled(), N1), "the master repeats the alarm");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    @Tag("full")
+    void aSourceWithUnknownDamageIsNotCopied(String strategy) throws Exception {
+        fill(strategy);
+        brokers.controller().grantHandOversTo(N2);
+        flip(N1, 3);
+        flip(N2, 7);
+        findDamage(N1, 3);
+        brokers.await("the damage on n2 to be found", () -> !isIntact(N2));
+        brokers.controller().grantHandOversTo(N3);
+        assertRepaired(N1, N2);
+        assertEquals(sent, consume());
+    }
+
+    @Test
+    @Tag("full")
+    void aDamagedSlaveIsRebuiltFromAHealthySlaveIfTheMasterIsDamagedToo() throws Exception {
+        fill("sync");
+        flip(N1, 3);
+        flip(N2, 7);
+        findDamage(N1, 3);
+        findDamage(N2, 7);
+        brokers.await("the rebuild of n2", () -> !retained(N2).isEmpty());
+        assertEquals(N1, brokers.awaitSettled());
+        operator.handOver(N3);
+        assertRepaired(N1, N2);
+    }
+
+    @Test
+    @Tag("full")
+    void replicasThatAreAllDamagedKeepTheirStoresAndServeEverythingTogether() throws Exception {
+        fill("raft");
+        flip(N1, 3);
+        flip(N2, 7);
+        flip(N3, 11);
+        findDamage(N1, 3);
+        Broker first = brokers.broker(N1);
+        brokers.await(
+                "n1 to leave, find no intact source and return", () -> brokers.broker(N1) != first);
+        assertEquals(sent, consume());
+        brokers.await(
+                "all replicas to be back with their damage",
+                () -> {
+                    for (NodeId node : ThreeBrokers.NODES) {
+                        if (isIntact(node) || brokers.status(node).role() == Role.STOPPED) {
+                            return false;
+                        }
+                    }
+                    return true;
+                });
+        operator.send(TOPIC, "later", 1);
+        ThreeBrokers.NODES.forEach(node -> assertEquals(List.of(), retained(node)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    @Tag("full")
+    void aCatchUpThatMeetsDamageContinuesFromAnotherReplica(String strategy) throws Exception {
+        use(strategy);
+        brokers.stop(N3);
+        send();
+        flip(N1, 3);
+        brokers.controller().grantHandOversTo(N2);
+        brokers.start(N3);
+        assertRepaired(N1);
+    }
+
+    @Test
+    @Tag("full")
+    void aDamagedMasterKeepsServingWhileAPeerCannotCatchUp() throws Exception {
+        use("async");
+        brokers.stop(N2);
+        brokers.stop(N3);
+        send();
+        flip(N1, 3);
+        Broker damaged = brokers.broker(N1);
+        brokers.start(N3);
+        brokers.await("the alarm", () -> reportsDamage(N1, N1));
+        try (RawClient client = new RawClient(damaged.endpoint())) {
+            assertEquals(ResponseCode.SUCCESS, client.send(TOPIC, "later").code());
+            assertNull(client.tryRead(TOPIC, 3));
+            assertEquals(sent.get(4L), client.tryRead(TOPIC, 4));
+        }
+        assertSame(damaged, brokers.broker(N1));
+
+        brokers.stop(N3);
+        brokers.stop(N1);
+        brokers.start(N1);
+        assertTrue(reportsDamage(N1, N1), "the damage is remembered");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sync,journal", "raft,journal", "sync,state", "async,replica-id"})
+    @Tag("full")
+    void aStoreThatDoesNotOpenIsRetainedAndRebuilt(String strategy, String part) throws Exception {
+        fill(strategy);
+        brokers.stop(N3);
+        empty(N3, part);
+        brokers.startHosted(N3);
+        assertRepaired(N3);
+    }
+
+    @Test
+    @Tag("full")
+    void aStoreThatDoesNotOpenStaysInPlaceUntilThereIsAMaster() throws Exception {
+        fill("sync");
+        ThreeBrokers.NODES.reversed().forEach(brokers::stop);
+        empty(N3, "journal");
+        HostedGroup group = brokers.startHosted(N3);
+        long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
+        brokers.await(
+                "several rounds without a master",
+                () -> {
+                    assertNull(group.broker());
+                    assertEquals(List.of(), retained(N3));
+                    return System.nanoTime() - untilNs > 0;
+                });
+        brokers.start(N1);
+        brokers.start(N2);
+        assertRepaired(N3);
+    }
+
+    private void fill(String strategy) throws Exception {
+        use(strategy);
+        send();
+        brokers.awaitEqual();
+    }
+
+    private void use(String strategy) {
+        if (!strategy.equals("sync")) {
+            operator.changeStrategy(strategy);
+        }
+        operator.handOver(N1);
+    }
+
+    private void send() {
+        for (int i = 0; i < MESSAGES; i++) {
+            sent.putAll(operator.send(TOPIC, marker(i) + PADDING, 1));
+        }
+    }
+
+    private static String marker(int message) {
+        return "message " + message + ":";
+    }
+
+    /** Flips one bit of a message, once it is in a sealed segment and no longer in memory. */
+    private void flip(NodeId node, int message) throws IOException {
+        brokers.await(
+                "the last message in a segment",
+                () -> {
+                    for (Path segment : brokers.segments(node)) {
+                        if (indexOf(segment.resolve("data.mdb"), MESSAGES - 1) >= 0) {
+                            return Files.exists(brokers.segments(node).getFirst().resolve("sealed"))
+                                    || brokers.segments(node).size() == 1;
+                        }
+                    }
+                    return false;
+                });
+        for (Path segment : brokers.segments(node)) {
+            Path file = segment.resolve("data.mdb");
+            int at = indexOf(file, message);
+            if (at >= 0) {
+                try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+                    out.seek(at);
+                    out.write('m' ^ 1);
+                }
+            }
+        }
+    }
+
+    private static int indexOf(Path file, int message) throws IOException {
+        return Files.exists(file)
+                ? Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(marker(message))
+                : -1;
+    }
+
+    private void empty(NodeId node, String part) throws IOException {
+        try (Stream<Path> files = Files.walk(brokers.folder(node).resolve(part))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.write(file, new byte[0]);
+            }
+        }
+    }
+
+    private void findDamage(NodeId node, int message) throws Exception {
+        try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
+            brokers.await("a failed pull", () -> client.tryRead(TOPIC, message) == null);
+        }
+    }
+
+    /** Reads one message at a time from the current master, and retries as a consumer does. */
+    private Map<Long, String> consume() {
+        Map<Long, String> received = new TreeMap<>();
+        brokers.await(
+                "all messages",
+                () -> {
+                    for (NodeId node : ThreeBrokers.NODES) {
+                        if (brokers.status(node).role() == Role.MASTER) {
+                            readOn(node, received);
+                        }
+                    }
+                    return received.size() >= sent.size();
+                });
+        return received;
+    }
+
+    private void readOn(NodeId node, Map<Long, String> received) throws Exception {
+        try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
+            for (String body = client.tryRead(TOPIC, received.size());
+                    body != null;
+                    body = client.tryRead(TOPIC, received.size())) {
+                received.put((long) received.size(), body);
+            }
+        }
+    }
+
+    private boolean isIntact(NodeId node) {
+        return !Files.exists(brokers.folder(node).resolve("damaged")) && retained(node).isEmpty();
+    }
+
+    private List<RetainedStore> retained(NodeId node) {
+        return RetainedStores.beside(brokers.folder(node)).list().stream()
+                .filter(store -> store.cause() == RetainedStore.Cause.DAMAGED)
+                .toList();
+    }
+
+    private boolean reportsDamage(NodeId reporter, NodeId subject) throws Exception {
+        try (RawClient client = new RawClient(brokers.broker(reporter).endpoint())) {
+            return client.alarms().stream()
+                    .anyMatch(
+                            alarm ->
+                                    alarm.kind().equals(ScrubTarget.ALARM)
+                                            && alarm.subject().equals(subject.value()));
+        }
+    }
+
+    private void assertRepaired(NodeId... nodes) throws Exception {
+        for (NodeId node : nodes) {
+            brokers.await("the rebuild of " + node, () -> !retained(node).isEmpty());
+        }
+        sent.putAll(operator.send(TOPIC, "after", 1));
+        brokers.awaitEqual();
+        for (NodeId node : ThreeBrokers.NODES) {
+            operator.assertStored(node, TOPIC, sent);
+            assertFalse(reportsDamage(node, node));
+            assertEquals(List.of(nodes).contains(node) ? 1 : 0, retained(node).size());
+        }
+    }
+}
