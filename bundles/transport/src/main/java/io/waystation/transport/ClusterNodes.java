@@ -7,6 +7,8 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,23 +17,35 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The nodes of a cluster and where each is called: those that the settings name, and those that
  * were heard of since, which are kept on the disk. Thread-safe.
  */
 final class ClusterNodes {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterNodes.class);
+
     /** More than any cluster has. */
     private static final int NODES_MAX = 1_000;
+
+    private static final int PORT_MAX = 65_535;
+    private static final Pattern LOCAL_HOST = Pattern.compile("localhost|127\\..*|::1|[0:.]+");
 
     private final NodeId self;
     private final @Nullable Path file;
     private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentSkipListMap<>();
+
+    /** The addresses in the settings. They may be relays or mapped ports, so they stay in use. */
+    private final Map<NodeId, InetSocketAddress> configured = new HashMap<>();
 
     private final Set<NodeId> removed = ConcurrentHashMap.newKeySet();
 
@@ -55,11 +69,13 @@ final class ClusterNodes {
                 "cluster.nodes does not name this node: node.id is %s, cluster.nodes are %s",
                 self,
                 nodes.all());
+        nodes.configured.putAll(nodes.addresses);
         if (file != null && Files.exists(file)) {
             try {
                 Files.readAllLines(file).forEach(nodes::add);
-            } catch (IOException e) {
-                throw new WaystationException(Category.ERROR, file + " cannot be read", e);
+            } catch (IOException | WaystationException e) {
+                // The membership record and the peers have the same list.
+                LOG.warn("Ignoring the rest of {}, which is damaged: {}", file, e.getMessage());
             }
         }
         return nodes;
@@ -67,18 +83,66 @@ final class ClusterNodes {
 
     /** Whether it is a node that was not known. */
     private boolean add(String entry) {
+        NodeId node = nodeOf(entry);
+        return !removed.contains(node) && addresses.putIfAbsent(node, addressOf(entry)) == null;
+    }
+
+    /** Validates an entry {@code id@host:port}, and returns its id. */
+    static NodeId nodeOf(String entry) {
         int at = entry.indexOf('@');
         int colon = entry.lastIndexOf(':');
         Check.input(
                 at > 0 && colon > at + 1 && entry.substring(colon + 1).matches("[0-9]{1,5}"),
                 "cluster.nodes has '%s': must be name@host:port",
                 entry);
-        NodeId node = new NodeId(entry.substring(0, at));
-        String host = entry.substring(at + 1, colon).replaceAll("^\\[|]$", "");
+        return new NodeId(entry.substring(0, at));
+    }
+
+    private static InetSocketAddress addressOf(String entry) {
+        int colon = entry.lastIndexOf(':');
+        String host = entry.substring(entry.indexOf('@') + 1, colon).replaceAll("^\\[|]$", "");
         int port = Integer.parseInt(entry.substring(colon + 1));
-        return !removed.contains(node)
-                && addresses.putIfAbsent(node, InetSocketAddress.createUnresolved(host, port))
-                        == null;
+        Check.input(port <= PORT_MAX, "cluster.nodes has '%s': the port is too large", entry);
+        return InetSocketAddress.createUnresolved(host, port);
+    }
+
+    /** Adds the nodes of the membership record that are not known yet. */
+    synchronized void addRecorded(Collection<String> entries) {
+        entries.forEach(this::add);
+    }
+
+    /**
+     * Replaces the address of a known peer with the one that the peer currently gives for itself.
+     *
+     * @throws WaystationException {@code ERROR} if the entry is invalid or cannot be stored
+     */
+    synchronized void relocate(String entry) {
+        NodeId node = nodeOf(entry);
+        InetSocketAddress next = addressOf(entry);
+        InetSocketAddress known = addresses.get(node);
+        if (known == null || known.equals(next) || node.equals(self) || !isUsable(next, known)) {
+            return;
+        }
+        LOG.info("Node {} is at {}, not at {}", node, text(next), text(known));
+        addresses.put(node, next);
+        if (file != null) {
+            keep(file);
+        }
+    }
+
+    /** A node may list itself under an address that is meaningless on other machines. */
+    private static boolean isUsable(InetSocketAddress next, InetSocketAddress known) {
+        return next.getPort() != 0
+                && (!LOCAL_HOST.matcher(next.getHostString()).matches()
+                        || LOCAL_HOST.matcher(known.getHostString()).matches());
+    }
+
+    /** Returns the addresses at which to call a peer, that of the settings first. */
+    List<InetSocketAddress> candidates(NodeId node) {
+        return Stream.of(configured.get(node), addresses.get(node))
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
     }
 
     /**

@@ -9,10 +9,12 @@ import io.waystation.spi.NodeId;
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Keeps calling one peer, whenever there is no connection to it. On the I/O thread. */
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -26,7 +28,7 @@ final class Dialer {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final NodeId peer;
-    private final InetSocketAddress unresolved;
+    private final Supplier<List<InetSocketAddress>> candidates;
     private final Bootstrap bootstrap;
     private final EventLoop loop;
     private final RefusalLog refusals;
@@ -34,23 +36,25 @@ final class Dialer {
     private final int patienceMs;
     private @Nullable Channel channel;
     private boolean isClosed;
+    private int candidate;
     private int pauseMs = PAUSE_MIN_MS;
     private long missingSinceNs = System.nanoTime();
 
     /**
+     * @param candidates supplies the peer's unresolved addresses; none once it is forgotten
      * @param isConnected whether there is a connection, by whoever called
      * @param patienceMs how long the peer may take to call first; 0: it does not
      */
     Dialer(
             NodeId peer,
-            InetSocketAddress unresolved,
+            Supplier<List<InetSocketAddress>> candidates,
             Bootstrap bootstrap,
             EventLoop loop,
             RefusalLog refusals,
             BooleanSupplier isConnected,
             int patienceMs) {
         this.peer = peer;
-        this.unresolved = unresolved;
+        this.candidates = candidates;
         this.bootstrap = bootstrap;
         this.loop = loop;
         this.refusals = refusals;
@@ -64,14 +68,21 @@ final class Dialer {
 
     /** Looks the name up first, on a thread of its own: that can take seconds. */
     private void dial() {
+        List<InetSocketAddress> addresses = candidates.get();
         if (isConnected.getAsBoolean()) {
             loop.schedule(this::dial, Math.max(patienceMs, PAUSE_MAX_MS), TimeUnit.MILLISECONDS);
-        } else if (!isClosed) {
-            Thread.ofVirtual().name("transport-lookup-" + peer).start(this::lookUp);
+        } else if (!isClosed && !addresses.isEmpty()) {
+            InetSocketAddress next = addresses.get(Math.floorMod(candidate, addresses.size()));
+            Thread.ofVirtual().name("transport-lookup-" + peer).start(() -> lookUp(next));
         }
     }
 
-    private void lookUp() {
+    /** Makes the next call go to the peer's other address, if it has two. */
+    void skipAddress() {
+        candidate++;
+    }
+
+    private void lookUp(InetSocketAddress unresolved) {
         InetSocketAddress address =
                 new InetSocketAddress(unresolved.getHostString(), unresolved.getPort());
         try {
@@ -87,7 +98,7 @@ final class Dialer {
             return;
         }
         if (address.isUnresolved()) {
-            failed("has no address");
+            failed(address, "has no address");
             return;
         }
         ChannelFuture connecting = bootstrap.connect(address);
@@ -98,7 +109,7 @@ final class Dialer {
                         long sinceNs = System.nanoTime();
                         connecting.channel().closeFuture().addListener(end -> lost(sinceNs));
                     } else {
-                        failed("is unreachable: " + done.cause().getMessage());
+                        failed(address, "is unreachable: " + done.cause().getMessage());
                     }
                 });
     }
@@ -112,9 +123,10 @@ final class Dialer {
         dialAgain();
     }
 
-    private void failed(String why) {
+    private void failed(InetSocketAddress address, String why) {
+        skipAddress();
         if (System.nanoTime() - missingSinceNs >= PATIENCE_NS) {
-            refusals.add(unresolved, peer + " " + why);
+            refusals.add(address, peer + " " + why);
         }
         dialAgain();
     }

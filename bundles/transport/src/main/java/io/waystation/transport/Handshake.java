@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -27,11 +29,15 @@ import javax.net.ssl.SSLSession;
  * the other's with an HMAC over both hellos and their side, then say that they agree. Nothing that
  * a peer says counts before its proof. A proof is worth nothing on another connection: the
  * challenges differ. If either hello requires TLS, TLS starts after the hellos and the proofs are
- * bound to its session. On the I/O thread.
+ * bound to its session. Releases that support feature level 3 exchange a {@link Greeting} after the
+ * proofs, and may respond with {@link #DUPLICATE} instead of agreeing. On the I/O thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Handshake extends ByteToMessageDecoder {
     static final byte AGREED = 1;
+
+    /** Precedes the {@link PeerProcess} that is already connected under the receiver's node id. */
+    static final byte DUPLICATE = 2;
 
     /** Allows for the first TLS handshake of a JVM on a busy machine. */
     private static final int TLS_TIMEOUT_MS = 10_000;
@@ -41,14 +47,28 @@ final class Handshake extends ByteToMessageDecoder {
 
     /** What becomes of the connection. */
     interface Outcome {
-        /** Whether there is a connection to a node already. */
-        boolean isConnected(NodeId peer);
+        /** Returns the existing connection to a node, if there is one. */
+        @Nullable Link link(NodeId peer);
 
-        /** Both agree: what comes next are frames. */
-        void agreed(Channel channel, NodeId peer, FeatureLevel supported, boolean requiredTls);
+        /** Returns this node's greeting for this connection. */
+        Greeting greeting();
 
-        /** Returns the feature level that a peer must support. */
-        FeatureLevel requiredLevel();
+        /** Both agree: what comes next are frames. The process is null for an earlier release. */
+        void agreed(
+                Channel channel,
+                NodeId peer,
+                FeatureLevel supported,
+                boolean requiredTls,
+                @Nullable PeerProcess process);
+
+        /** A peer has responded to this node's probe, and has no objection. */
+        void probed();
+
+        /** A peer is connected to another process under this node's id. */
+        void duplicated(NodeId peer, PeerProcess other);
+
+        /** The address that was dialled belongs to another node. */
+        void misdialled(NodeId dialled);
 
         /** The connection is being closed. */
         void refused(Channel channel, String why);
@@ -58,6 +78,7 @@ final class Handshake extends ByteToMessageDecoder {
         HELLO,
         TLS,
         PROOF,
+        GREETING,
         AGREEMENT,
         NOTHING
     }
@@ -68,6 +89,7 @@ final class Handshake extends ByteToMessageDecoder {
     private final int timeoutMs;
     private final Side own;
     private final Outcome outcome;
+    private final PeerChecks checks;
     private final PeerTls tls;
     private final boolean requiresTls;
     private final byte[] said;
@@ -75,6 +97,10 @@ final class Handshake extends ByteToMessageDecoder {
     private byte[] heard = {};
     private @Nullable NodeId peer;
     private FeatureLevel peerLevel = FeatureLevel.V1;
+    private @Nullable PeerProcess process;
+    private boolean isProbe;
+    private boolean hasAgreed;
+    private boolean hasPeerAgreed;
     private Expected expected = Expected.HELLO;
     private @Nullable Future<?> timeout;
 
@@ -86,7 +112,7 @@ final class Handshake extends ByteToMessageDecoder {
             ClusterNodes nodes,
             @Nullable NodeId dialled,
             int timeoutMs,
-            PeerTls tls,
+            PeerChecks checks,
             Outcome outcome) {
         this.credentials = credentials;
         this.nodes = nodes;
@@ -94,7 +120,8 @@ final class Handshake extends ByteToMessageDecoder {
         this.timeoutMs = timeoutMs;
         own = dialled == null ? Side.CALLED : Side.CALLER;
         this.outcome = outcome;
-        this.tls = tls;
+        this.checks = checks;
+        tls = checks.tls();
         requiresTls = tls.isRequired();
         said = credentials.hello(requiresTls);
     }
@@ -129,6 +156,7 @@ final class Handshake extends ByteToMessageDecoder {
                 decode(context, in, out);
             }
             case PROOF -> readProof(context, in);
+            case GREETING -> readGreeting(context, in);
             case AGREEMENT -> readAgreement(context, in);
             case NOTHING -> in.skipBytes(in.readableBytes());
         }
@@ -215,6 +243,7 @@ final class Handshake extends ByteToMessageDecoder {
         in.readBytes(shown);
         Side other = own == Side.CALLER ? Side.CALLED : Side.CALLER;
         if (!MessageDigest.isEqual(credentials.proof(other, heard, said, binding), shown)) {
+            misdialled();
             refuse(context, "does not have the same cluster secret (cluster.secret)");
             return;
         }
@@ -224,12 +253,104 @@ final class Handshake extends ByteToMessageDecoder {
                         new String(heard, idAt, heard.length - idAt, StandardCharsets.ISO_8859_1));
         String objection = objection(node);
         if (objection != null) {
+            misdialled();
             refuse(context, objection);
             return;
         }
         peer = node;
-        context.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {AGREED}), context.voidPromise());
+        Greeting greeting = outcome.greeting();
+        isProbe = greeting.isProbe();
+        if (peerLevel.isAtLeast(FeatureLevel.V3)) {
+            context.writeAndFlush(Unpooled.wrappedBuffer(greeting.encode()), context.voidPromise());
+            expected = Expected.GREETING;
+        } else if (isProbe) {
+            // An earlier release would take the probe for a connection.
+            endProbe(context);
+        } else {
+            expected = Expected.AGREEMENT;
+            admit(context, node);
+        }
+    }
+
+    private void readGreeting(ChannelHandlerContext context, ByteBuf in) {
+        if (!hasBlock(in, in.readerIndex())) {
+            return;
+        }
+        NodeId node = Objects.requireNonNull(peer);
+        Greeting greeting = Greeting.decode(in.readSlice(in.readUnsignedShort()));
+        Optional<String> objection = checks.admission().objection(node, greeting);
+        if (objection.isPresent()) {
+            misdialled();
+            refuse(context, objection.get());
+            return;
+        }
+        process = PeerProcess.of(greeting, context.channel().remoteAddress());
+        isProbe |= greeting.isProbe();
         expected = Expected.AGREEMENT;
+        admit(context, node);
+    }
+
+    /** Returns whether a length of 2 bytes and as many bytes have arrived. */
+    private static boolean hasBlock(ByteBuf in, int index) {
+        int available = in.writerIndex() - index - Short.BYTES;
+        return available >= 0 && available >= in.getUnsignedShort(index);
+    }
+
+    /**
+     * Agrees, unless the node is connected already. A restarted node differs from a copy in that
+     * its previous process no longer responds.
+     */
+    private void admit(ChannelHandlerContext context, NodeId node) {
+        if (expected != Expected.AGREEMENT) {
+            return;
+        }
+        Link existing = outcome.link(node);
+        PeerProcess connected = existing == null ? null : existing.process();
+        PeerProcess arriving = process;
+        boolean isOutOfTurn = nodes.isDialled(node) == (dialled == null);
+        if (existing != null
+                && connected != null
+                && arriving != null
+                && connected.incarnation() != arriving.incarnation()) {
+            existing.checkAlive(
+                    isAlive -> {
+                        if (isAlive) {
+                            refuseDuplicate(context, node, connected, arriving);
+                        } else {
+                            admit(context, node);
+                        }
+                    });
+        } else if (existing != null && isOutOfTurn && !isProbe) {
+            refuse(context, "claims to be " + node + ", which is already connected");
+        } else {
+            context.writeAndFlush(
+                    Unpooled.wrappedBuffer(new byte[] {AGREED}), context.voidPromise());
+            hasAgreed = true;
+            finish(context, node);
+        }
+    }
+
+    private void refuseDuplicate(
+            ChannelHandlerContext context, NodeId node, PeerProcess connected, PeerProcess copy) {
+        checks.admission().refusedDuplicate(node, connected, copy);
+        if (expected == Expected.AGREEMENT) {
+            context.writeAndFlush(
+                    Unpooled.wrappedBuffer(new byte[] {DUPLICATE}, connected.encode()),
+                    context.voidPromise());
+            refuse(context, "claims to be " + node + ", which runs at " + connected.address());
+        }
+    }
+
+    private void misdialled() {
+        if (dialled != null) {
+            outcome.misdialled(dialled);
+        }
+    }
+
+    private void endProbe(ChannelHandlerContext context) {
+        end();
+        outcome.probed();
+        context.close();
     }
 
     /** Why a node that knows the secret is not talked to; null = it is. */
@@ -242,7 +363,7 @@ final class Handshake extends ByteToMessageDecoder {
                     + node
                     + ", which is not expected at that address (cluster.nodes)";
         }
-        FeatureLevel required = outcome.requiredLevel();
+        FeatureLevel required = checks.levels().required();
         if (!peerLevel.isAtLeast(required)) {
             return "(node "
                     + node
@@ -252,10 +373,6 @@ final class Handshake extends ByteToMessageDecoder {
                     + required
                     + ": upgrade that node";
         }
-        boolean isOutOfTurn = nodes.isDialled(node) == (dialled == null);
-        if (isOutOfTurn && outcome.isConnected(node)) {
-            return "claims to be " + node + ", which is already connected";
-        }
         return null;
     }
 
@@ -264,12 +381,37 @@ final class Handshake extends ByteToMessageDecoder {
         if (node == null || !in.isReadable()) {
             return;
         }
-        if (in.readByte() != AGREED) {
+        if (process != null && in.getByte(in.readerIndex()) == DUPLICATE) {
+            readDuplicate(context, node, in);
+        } else if (hasPeerAgreed || in.readByte() != AGREED) {
             refuse(context, "aborted the handshake");
+        } else {
+            hasPeerAgreed = true;
+            finish(context, node);
+        }
+    }
+
+    private void readDuplicate(ChannelHandlerContext context, NodeId node, ByteBuf in) {
+        if (hasBlock(in, in.readerIndex() + 1)) {
+            PeerProcess other =
+                    PeerProcess.decode(in.skipBytes(1).readSlice(in.readUnsignedShort()));
+            outcome.duplicated(node, other);
+            refuse(
+                    context,
+                    "is connected to another node " + nodes.self() + ", at " + other.address());
+        }
+    }
+
+    private void finish(ChannelHandlerContext context, NodeId node) {
+        if (!hasAgreed || !hasPeerAgreed) {
+            return;
+        }
+        if (isProbe) {
+            endProbe(context);
             return;
         }
         end();
-        outcome.agreed(context.channel(), node, peerLevel, requiresTls);
+        outcome.agreed(context.channel(), node, peerLevel, requiresTls, process);
         // Hands on what was read behind the agreement.
         context.pipeline().remove(this);
     }

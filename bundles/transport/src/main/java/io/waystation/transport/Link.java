@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * A connection to a peer after the handshake. Everything without a comment runs on the I/O thread.
@@ -39,6 +41,11 @@ final class Link extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
     private static final byte OPENED = 1;
     private static final byte CLOSED = 2;
+
+    /** Sent only to a peer that has sent a {@link Greeting}, which responds with {@link #PONG}. */
+    private static final byte PING = 3;
+
+    private static final byte PONG = 4;
     private static final int CHANNELS_MAX = 4096;
     private static final int NAME_CHARS_MAX = 120;
 
@@ -62,6 +69,10 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     private final AtomicBoolean isWoken = new AtomicBoolean();
 
+    /** One for each unanswered ping, oldest first. */
+    private final Queue<Consumer<Boolean>> pings = new ArrayDeque<>();
+
+    private @Nullable PeerProcess process;
     private @Nullable Future<?> beats;
     private boolean isClosed;
     private boolean isSilent;
@@ -84,6 +95,21 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     NodeId peer() {
         return peer;
+    }
+
+    /** Returns the process at the other end; null if it runs an earlier release. */
+    @Nullable PeerProcess process() {
+        return process;
+    }
+
+    void identify(@Nullable PeerProcess identified) {
+        process = identified;
+    }
+
+    /** Passes true once the peer has proved that it still runs, or false once this link closes. */
+    void checkAlive(Consumer<Boolean> result) {
+        pings.add(result);
+        control(ByteBuffer.wrap(new byte[] {PING}));
     }
 
     /** Any thread. */
@@ -176,6 +202,16 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     private void heardOf(ByteBuf message) {
         byte what = message.readByte();
+        if (what == PING) {
+            control(ByteBuffer.wrap(new byte[] {PONG}));
+        } else if (what == PONG && !pings.isEmpty()) {
+            pings.remove().accept(true);
+        } else {
+            heardOfChannel(what, message);
+        }
+    }
+
+    private void heardOfChannel(byte what, ByteBuf message) {
         int number = message.readInt();
         String name = message.toString(StandardCharsets.UTF_8);
         ChannelEnd end = switchboard.end(name);
@@ -296,5 +332,8 @@ final class Link extends ChannelInboundHandlerAdapter {
         channel.close();
         switchboard.remove(this);
         List.copyOf(routes.values()).forEach(route -> disconnect(route.end()));
+        while (!pings.isEmpty()) {
+            pings.remove().accept(false);
+        }
     }
 }

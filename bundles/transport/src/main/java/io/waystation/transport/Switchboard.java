@@ -40,6 +40,14 @@ final class Switchboard {
         return links.containsKey(peer);
     }
 
+    @Nullable Link link(NodeId peer) {
+        return links.get(peer);
+    }
+
+    boolean hasLinks() {
+        return !links.isEmpty();
+    }
+
     /** A peer that connects anew has given its older connection up. */
     void add(Link link) {
         Link older = links.get(link.peer());

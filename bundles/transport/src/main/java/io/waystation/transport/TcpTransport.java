@@ -20,6 +20,7 @@ import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
@@ -34,7 +35,9 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,6 +52,12 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
 
     /** How long a node waits for one that should call it. */
     private static final int PATIENCE_MS = 2_000;
+
+    /** The longest that a starting node waits for its peers to admit it. */
+    private static final long PROBE_MS_MAX = 5_000;
+
+    /** How long it waits for the other peers once one has admitted it. */
+    private static final long PROBE_GRACE_MS = 250;
 
     private static final int NAME_CHARS_MAX = 120;
     private static final long CLOSE_MS = 5_000;
@@ -66,8 +75,7 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
     private final ClusterNodes nodes;
     private final Credentials credentials;
     private final int silenceMsMax;
-    private final PeerLevels peerLevels;
-    private final PeerTls tls;
+    private final PeerChecks checks;
     private final EventLoopGroup threads =
             new MultiThreadIoEventLoopGroup(
                     1, new DefaultThreadFactory("transport", true), NioIoHandler.newFactory());
@@ -75,6 +83,7 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
     private final AtomicInteger numbers = new AtomicInteger(Frames.CONTROL);
     private final Map<String, ChannelEnd> open = new ConcurrentHashMap<>();
     private final Channel port;
+    private volatile int listeningPort;
 
     // On the I/O thread.
     private final Switchboard switchboard = new Switchboard();
@@ -87,13 +96,12 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
             InetSocketAddress address,
             String secret,
             int silenceMsMax,
-            PeerLevels peerLevels,
-            PeerTls tls) {
+            PeerChecks checks) {
         this.nodes = nodes;
-        this.tls = tls;
-        this.peerLevels = peerLevels;
+        this.checks = checks;
         this.silenceMsMax = silenceMsMax;
         credentials = new Credentials(nodes.self(), secret);
+        listeningPort = address.getPort();
         ChannelFuture bound = bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             threads.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
@@ -103,8 +111,10 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
                     bound.cause());
         }
         port = bound.channel();
+        listeningPort = port();
         loop.execute(() -> nodes.all().forEach(this::dial));
         new Introductions(nodes, this::dial).begin(this);
+        new AddressExchange(nodes).begin(this);
     }
 
     /**
@@ -147,10 +157,21 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
             int silenceMsMax,
             PeerLevels peerLevels,
             PeerTls tls) {
+        Admission admission = new Admission(nodes.self(), Optional::empty, ReplicaAlarms.NONE);
+        return start(
+                nodes, address, secret, silenceMsMax, new PeerChecks(peerLevels, tls, admission));
+    }
+
+    static TcpTransport start(
+            ClusterNodes nodes,
+            InetSocketAddress address,
+            String secret,
+            int silenceMsMax,
+            PeerChecks checks) {
         if (secret.isEmpty()) {
             nodes.checkLoopback(address.getHostString());
         }
-        return new TcpTransport(nodes, address, secret, silenceMsMax, peerLevels, tls);
+        return new TcpTransport(nodes, address, secret, silenceMsMax, checks);
     }
 
     private ChannelFuture bind(InetSocketAddress address) {
@@ -171,13 +192,12 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
     }
 
     private void dial(NodeId peer) {
-        InetSocketAddress address = nodes.address(peer);
-        if (address != null && !peer.equals(nodes.self())) {
+        if (nodes.address(peer) != null && !peer.equals(nodes.self())) {
             Dialer dialer =
                     new Dialer(
                             peer,
-                            address,
-                            caller(peer),
+                            () -> nodes.candidates(peer),
+                            caller(peer, null),
                             loop,
                             refusals,
                             () -> switchboard.isConnected(peer),
@@ -187,7 +207,55 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
         }
     }
 
-    private Bootstrap caller(NodeId peer) {
+    /**
+     * Asks every reachable peer whether another process runs under this node's id. A refusal
+     * completes {@link Admission#duplicate}, even after this method has returned. Blocks for at
+     * most {@link #PROBE_MS_MAX}.
+     */
+    void probePeers() {
+        CompletableFuture<Void> admitted = new CompletableFuture<>();
+        CompletableFuture<?>[] probes =
+                nodes.all().stream()
+                        .filter(peer -> !peer.equals(nodes.self()))
+                        .map(peer -> probe(peer, admitted))
+                        .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.anyOf(
+                        CompletableFuture.allOf(probes),
+                        checks.admission().duplicate(),
+                        admitted.thenRunAsync(
+                                () -> {},
+                                CompletableFuture.delayedExecutor(
+                                        PROBE_GRACE_MS, TimeUnit.MILLISECONDS)))
+                .completeOnTimeout("", PROBE_MS_MAX, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    /** Returns a future that completes when the probe has ended, with whatever result. */
+    private CompletableFuture<Void> probe(NodeId peer, CompletableFuture<Void> admitted) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        InetSocketAddress known = nodes.candidates(peer).getFirst();
+        Runnable call =
+                () -> {
+                    InetSocketAddress resolved =
+                            new InetSocketAddress(known.getHostString(), known.getPort());
+                    if (resolved.isUnresolved() || loop.isShuttingDown()) {
+                        ended.complete(null);
+                    } else {
+                        caller(peer, admitted)
+                                .connect(resolved)
+                                .channel()
+                                .closeFuture()
+                                .addListener(closed -> ended.complete(null));
+                    }
+                };
+        Thread.ofVirtual().name("transport-probe-" + peer).start(call);
+        return ended;
+    }
+
+    /**
+     * @param probe completed when a probe succeeds; null for a lasting connection
+     */
+    private Bootstrap caller(NodeId peer, @Nullable CompletableFuture<Void> probe) {
         return new Bootstrap()
                 .group(threads)
                 .channel(NioSocketChannel.class)
@@ -199,7 +267,7 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
                         new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
-                                initialize(channel, peer);
+                                initialize(channel, peer, new Outcome(probe));
                             }
                         });
     }
@@ -211,33 +279,59 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
         }
         strangers.add(channel);
         channel.closeFuture().addListener(end -> strangers.remove(channel));
-        initialize(channel, null);
+        initialize(channel, null, new Outcome(null));
     }
 
-    private void initialize(Channel channel, @Nullable NodeId dialled) {
-
+    private void initialize(Channel channel, @Nullable NodeId dialled, Outcome outcome) {
         channel.pipeline()
-                .addLast(
-                        new Handshake(
-                                credentials, nodes, dialled, silenceMsMax, tls, new Outcome()));
+                .addLast(new Handshake(credentials, nodes, dialled, silenceMsMax, checks, outcome));
     }
 
     /** What becomes of a connection. */
     private final class Outcome implements Handshake.Outcome {
-        @Override
-        public boolean isConnected(NodeId peer) {
-            return switchboard.isConnected(peer);
+        private final @Nullable CompletableFuture<Void> probe;
+
+        Outcome(@Nullable CompletableFuture<Void> probe) {
+            this.probe = probe;
         }
 
         @Override
-        public FeatureLevel requiredLevel() {
-            return peerLevels.required();
+        public @Nullable Link link(NodeId peer) {
+            return switchboard.link(peer);
+        }
+
+        @Override
+        public Greeting greeting() {
+            return checks.admission().greeting(listeningPort, probe != null);
+        }
+
+        @Override
+        public void probed() {
+            if (probe != null) {
+                probe.complete(null);
+            }
+        }
+
+        @Override
+        public void duplicated(NodeId peer, PeerProcess other) {
+            checks.admission().refusedBy(peer, other, switchboard.hasLinks());
+        }
+
+        @Override
+        public void misdialled(NodeId dialled) {
+            Dialer dialer = dialers.get(dialled);
+            if (dialer != null && probe == null) {
+                dialer.skipAddress();
+            }
         }
 
         @Override
         public void agreed(
-                Channel channel, NodeId peer, FeatureLevel supported, boolean requiredTls) {
-
+                Channel channel,
+                NodeId peer,
+                FeatureLevel supported,
+                boolean requiredTls,
+                @Nullable PeerProcess process) {
             strangers.remove(channel);
             Link link =
                     new Link(
@@ -246,7 +340,8 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
                             silenceMsMax,
                             switchboard,
                             refusals,
-                            () -> !requiredTls && tls.isRequired());
+                            () -> !requiredTls && checks.tls().isRequired());
+            link.identify(process);
             channel.pipeline()
                     .addLast(
                             new LengthFieldBasedFrameDecoder(
@@ -255,7 +350,8 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
                                     Frames.LENGTH_BYTES),
                             link);
             switchboard.add(link);
-            Runnable onClose = peerLevels.connected(peer, supported, () -> disconnect(channel));
+            Runnable onClose =
+                    checks.levels().connected(peer, supported, () -> disconnect(channel));
             channel.closeFuture().addListener(closed -> onClose.run());
         }
 

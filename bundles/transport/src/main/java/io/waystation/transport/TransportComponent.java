@@ -1,15 +1,22 @@
 package io.waystation.transport;
 
 import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.cluster.UpgradeStatus;
+import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.spi.transport.PeerDirectory;
+import io.waystation.transport.alarm.TransportAlarms;
+import io.waystation.transport.clock.ClusterClock;
+import io.waystation.transport.clock.ShiftedClock;
 import io.waystation.transport.features.NodeFeatures;
 import io.waystation.transport.tls.TlsService;
 
@@ -17,22 +24,33 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Provides this node's transport, and the feature level that is negotiated over it. */
 @Component(
         immediate = true,
         configurationPid = {"io.waystation.node", "io.waystation.transport"},
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class TransportComponent implements NodeTransport, PeerDirectory, ClusterUpgrade {
+public final class TransportComponent
+        implements NodeTransport, PeerDirectory, ClusterUpgrade, NodeAlarmSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransportComponent.class);
+
+    private static final String REJOINING = "NODE_REJOINING";
+    private static final String MEMBERSHIP = "cluster.membership";
+
+    /** A system property that shifts this node's wall clock, to rehearse clock skew. */
+    private static final String CLOCK_OFFSET = "waystation.clock.offsetMs";
 
     /** Of the node; DS turns {@code _} into {@code .}. */
     public @interface Settings {
@@ -64,42 +82,132 @@ public final class TransportComponent implements NodeTransport, PeerDirectory, C
         String tls_trust();
 
         String tls_hosts();
+
+        /** Not a setting: shifts the wall clock of one of several nodes in a JVM. */
+        long clock_offsetMs();
     }
 
     private final NodeTransport transport;
     private final NodeFeatures features;
     private final TlsService tls;
+    private final NodeClock clock;
+    private final TransportAlarms alarms = new TransportAlarms();
+    private final Consumer<String> problem;
 
+    /**
+     * Blocks briefly while the peers check that no other process runs under this node's id.
+     *
+     * @param problem sets the text that {@code waystation status} shows; empty for none
+     * @param duplicate stops this node, because another process runs under its id
+     * @throws WaystationException if the settings are invalid or this process is a duplicate
+     */
     @Activate
-    public TransportComponent(Settings settings) {
+    public TransportComponent(
+            Settings settings,
+            @Reference(target = "(waystation.node=problem)") Consumer<String> problem,
+            @Reference(target = "(waystation.node=duplicate)") Consumer<String> duplicate) {
         NodeId self = new NodeId(settings.node_id());
+        Path data = Path.of(settings.data_folder());
         boolean isStandalone = settings.cluster_nodes().length == 0;
+        this.problem = problem;
+        ThreadEnvironment environment =
+                new ThreadEnvironment((name, e) -> LOG.error("A task of {} failed", name, e));
+        NodeClock machine = machineClock(settings);
         tls = new TlsService(TlsSetups.of(settings), InstantSource.system());
         features =
                 new NodeFeatures(
-                        self,
-                        Path.of(settings.data_folder()),
-                        isStandalone,
-                        new ThreadEnvironment(
-                                (name, e) -> LOG.error("A task of {} failed", name, e)));
-        transport =
-                isStandalone
-                        ? new AloneTransport(self)
-                        : TcpTransport.start(
-                                ClusterNodes.parse(
-                                        self,
-                                        Path.of(settings.data_folder()).resolve("cluster-nodes"),
-                                        settings.cluster_nodes()),
-                                new InetSocketAddress(
-                                        settings.bind_address(), settings.transport_port()),
-                                settings.cluster_secret(),
-                                TcpTransport.SILENCE_MS_MAX,
-                                features.peers(),
-                                tls.peers());
-        if (!isStandalone) {
+                        self, data, isStandalone, environment, membershipFile(data), alarms);
+        Admission admission = new Admission(self, features::confirmedId, alarms);
+        if (isStandalone) {
+            transport = new AloneTransport(self);
+            clock = machine;
+        } else {
+            transport =
+                    connect(
+                            settings,
+                            features,
+                            new PeerChecks(features.peers(), tls.peers(), admission));
+            clock = ClusterClock.start(machine, transport, environment, alarms);
             features.start(transport);
         }
         tls.start(transport, features);
+        if (features.isRejoining()) {
+            reportRejoining();
+        }
+        if (transport instanceof TcpTransport tcp) {
+            requireUnique(tcp, admission, duplicate);
+        }
+    }
+
+    private static NodeClock machineClock(Settings settings) {
+        long offsetMs = settings.clock_offsetMs() + Long.getLong(CLOCK_OFFSET, 0);
+        if (offsetMs == 0) {
+            return NodeClock.machine();
+        }
+        LOG.warn("This node's clock is shifted by {} ms ({})", offsetMs, CLOCK_OFFSET);
+        return new ShiftedClock(NodeClock.machine(), offsetMs);
+    }
+
+    /** The record is in {@code etc}, or beside it if that directory is read-only. */
+    private static Path membershipFile(Path data) {
+        Path etc = data.resolveSibling("etc");
+        return Files.isWritable(etc) ? etc.resolve(MEMBERSHIP) : etc.resolveSibling(MEMBERSHIP);
+    }
+
+    private static TcpTransport connect(
+            Settings settings, NodeFeatures features, PeerChecks checks) {
+        ClusterNodes nodes =
+                ClusterNodes.parse(
+                        new NodeId(settings.node_id()),
+                        Path.of(settings.data_folder()).resolve("cluster-nodes"),
+                        settings.cluster_nodes());
+        nodes.addRecorded(features.recordedPeers());
+        return TcpTransport.start(
+                nodes,
+                new InetSocketAddress(settings.bind_address(), settings.transport_port()),
+                settings.cluster_secret(),
+                TcpTransport.SILENCE_MS_MAX,
+                checks);
+    }
+
+    /** Everything that clients or peers could notice depends on this service, and so waits. */
+    private void requireUnique(TcpTransport tcp, Admission admission, Consumer<String> stop) {
+        tcp.probePeers();
+        String reason = admission.duplicate().getNow("");
+        if (!reason.isEmpty()) {
+            stop.accept(reason);
+            close();
+            throw new WaystationException(WaystationException.Category.FATAL, reason);
+        }
+        var unused = admission.duplicate().thenAcceptAsync(stop);
+    }
+
+    @Override
+    public NodeClock clock() {
+        return clock;
+    }
+
+    @Override
+    public void followController(String clusterId) {
+        features.follow(clusterId);
+        if (!features.isRejoining()) {
+            alarms.clear(REJOINING, self().value());
+            problem.accept("");
+        }
+    }
+
+    private void reportRejoining() {
+        List<NodeId> peers = nodes().stream().filter(node -> !node.equals(self())).toList();
+        String text =
+                "Node %s has no data and waits for its cluster%s. Start the other nodes. If most of them are lost, run 'waystation cluster recover' on a node that has data, or restore a backup."
+                        .formatted(self(), peers.isEmpty() ? "" : " " + peers);
+        alarms.raise(new ReplicaAlarm(REJOINING, self().value(), 0, text));
+        problem.accept(text);
+    }
+
+    @Override
+    public List<ReplicaAlarm> alarms() {
+        return alarms.list();
     }
 
     @Override
@@ -151,6 +259,9 @@ public final class TransportComponent implements NodeTransport, PeerDirectory, C
 
     @Deactivate
     public void close() {
+        if (clock instanceof ClusterClock shared) {
+            shared.close();
+        }
         tls.close();
         features.close();
         if (transport instanceof TcpTransport tcp) {

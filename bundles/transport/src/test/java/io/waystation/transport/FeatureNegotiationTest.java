@@ -163,6 +163,9 @@ final class FeatureNegotiationTest {
     void nodeOfAnotherClusterBlocksFinalization() throws IOException {
         start("n1", "n1");
         stopAll();
+        // As the second release wrote it: an unconfirmed id does not close the connection.
+        Path file = homes.resolve("n1/cluster.properties");
+        Files.writeString(file, Files.readString(file).replaceAll("confirmedId=.*\n", ""));
         start("n2", "n2");
         NodeFeatures first = start("n1", "n1,n2");
         awaitReachable(first, 2);

@@ -122,7 +122,7 @@ class HostilePeerTest {
             first.agree(new NodeId("n4"));
             heard(first, "c");
             heard.await("+n1", "+n4");
-            second.prove(new NodeId("n4"), Cluster.SECRET);
+            second.greet(new NodeId("n4"));
             assertTrue(second.isClosed());
         }
         assertEquals(1, log.with("claims this node's id, n3").size());

@@ -19,7 +19,11 @@ final class RawPeer implements AutoCloseable {
     private final DataInputStream in;
 
     RawPeer(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        this(InetAddress.getLoopbackAddress().getHostAddress(), port);
+    }
+
+    RawPeer(String host, int port) throws IOException {
+        socket = new Socket(host, port);
         socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(Heard.WAIT_S));
         in = new DataInputStream(socket.getInputStream());
     }
@@ -52,10 +56,17 @@ final class RawPeer implements AutoCloseable {
 
     /** A whole handshake. */
     void agree(NodeId self) throws IOException {
-        prove(self, Cluster.SECRET);
-        receive(Credentials.PROOF_BYTES);
+        greet(self);
         send(Handshake.AGREED);
         receive(1);
+    }
+
+    /** The handshake up to the agreement. All raw peers with one id are the same process. */
+    void greet(NodeId self) throws IOException {
+        prove(self, Cluster.SECRET);
+        receive(Credentials.PROOF_BYTES);
+        send(new Greeting(1, 0, 0, false, "").encode());
+        receive(ByteBuffer.wrap(receive(Short.BYTES)).getShort());
     }
 
     static byte[] frame(int channel, ByteBuffer message) {

@@ -95,7 +95,8 @@ public final class BrokerComponent {
                         controllers,
                         new ThreadEnvironment(
                                 (name, e) -> LOG.error("A task of {} failed", name, e),
-                                transport.features()),
+                                transport.features(),
+                                transport.clock()),
                         threads,
                         site(settings, protection));
         try {

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Registers this node with the controller and keeps its copy of the topology current. It sends
+ * Registers this node with the controller and keeps its copy of the topology current. It changes
  * nothing below feature level 2. Runs on its own executor.
  */
 final class TopologySync implements AutoCloseable {
@@ -52,15 +52,14 @@ final class TopologySync implements AutoCloseable {
 
     private void poll() {
         // A cluster has an id from level 2 on.
-        Optional<ClusterId> cluster = features.clusterId();
-        if (cluster.isEmpty()) {
+        if (features.clusterId().isEmpty() && !features.isRejoining()) {
             executor.schedule(INTERVAL_NS, this::poll);
             return;
         }
         controller
                 .admin()
                 .view()
-                .thenComposeAsync(view -> reconcile(view.state(), cluster.get()), executor::execute)
+                .thenComposeAsync(view -> follow(view.state()), executor::execute)
                 .whenCompleteAsync(
                         (_, failure) -> {
                             if (failure != null) {
@@ -71,6 +70,14 @@ final class TopologySync implements AutoCloseable {
                             executor.schedule(INTERVAL_NS, this::poll);
                         },
                         executor::execute);
+    }
+
+    private CompletionStage<?> follow(ControllerState state) {
+        peers.followController(state.topology().clusterId());
+        Optional<ClusterId> cluster = features.clusterId();
+        return cluster.isEmpty()
+                ? CompletableFuture.completedStage(state)
+                : reconcile(state, cluster.get());
     }
 
     private CompletionStage<?> reconcile(ControllerState state, ClusterId cluster) {

@@ -49,6 +49,10 @@ final class VoterSeat implements AutoCloseable {
     private final RaftGroups groups;
     private final RaftTimes raftTimes;
     private final SerialExecutor executor;
+
+    /** Whether this node is a cluster by itself, rather than one that has yet to meet its peers. */
+    private final boolean isAlone;
+
     private volatile @Nullable VoterHost voter;
 
     // By tasks of the executor alone:
@@ -74,8 +78,9 @@ final class VoterSeat implements AutoCloseable {
         this.others = new TreeSet<>(node.nodes());
         others.remove(options.self());
         this.unheard = new TreeSet<>(others);
+        isAlone = others.isEmpty() && !environment.features().isRejoining();
         OptionalInt known = VoterHost.number(options, groups);
-        if (known.isPresent() || others.isEmpty()) {
+        if (known.isPresent() || isAlone) {
             take(known.orElseGet(this::newNumber));
         }
         executor = environment.executor("voter-seat", TASKS_MAX);
@@ -115,7 +120,7 @@ final class VoterSeat implements AutoCloseable {
 
     /** Those that begin together have to know each other's numbers. */
     private List<RaftMember> founders(RaftMember member) {
-        if (others.isEmpty()) {
+        if (isAlone) {
             return List.of(member);
         }
         return member.number() > 0
@@ -151,8 +156,11 @@ final class VoterSeat implements AutoCloseable {
     }
 
     private void meet(NodeId other) {
-        boolean isLast = unheard.remove(other) && unheard.isEmpty();
-        if (isLast && isNew && options.isVoter() && voter == null) {
+        unheard.remove(other);
+        // A node that has lost its data must not replace the controller that it had.
+        boolean mayFound =
+                !others.isEmpty() && unheard.isEmpty() && !environment.features().isRejoining();
+        if (mayFound && isNew && options.isVoter() && voter == null) {
             take(0);
         }
     }

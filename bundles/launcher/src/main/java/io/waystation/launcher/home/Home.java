@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 public record Home(Path root) {
 
     public static final String SETTINGS_FILE = "waystation.properties";
+    private static final String MEMBERSHIP_FILE = "cluster.membership";
 
     public Path etc() {
         return root.resolve("etc");
@@ -48,6 +49,14 @@ public record Home(Path root) {
 
     public Path settings() {
         return etc().resolve(Home.SETTINGS_FILE);
+    }
+
+    /**
+     * Returns the record of the cluster's id and nodes, which the transport keeps outside {@code
+     * data}. It is in {@code etc} unless that is read-only.
+     */
+    public Path membership() {
+        return (Files.isWritable(etc()) ? etc() : root).resolve(MEMBERSHIP_FILE);
     }
 
     /** Keys of the node itself, for its user; absent before there are client users. */
@@ -80,7 +89,7 @@ public record Home(Path root) {
             try (Stream<Path> defaults = Files.list(installation.etc())) {
                 for (Path source : defaults.filter(Files::isRegularFile).toList()) {
                     Path target = etc().resolve(source.getFileName());
-                    if (!Files.exists(target)) {
+                    if (!Files.exists(target) && !target.endsWith(MEMBERSHIP_FILE)) {
                         Files.copy(source, target);
                     }
                 }

@@ -55,6 +55,7 @@ record ClusterRestore(Home home) {
                 Files.delete(old);
             }
         }
+        DurableFiles.delete(home.membership());
         DurableFiles.move(staged, home.groups());
         beforeStart.run();
         DurableFiles.delete(marker());

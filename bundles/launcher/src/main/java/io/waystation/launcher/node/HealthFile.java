@@ -28,7 +28,7 @@ import java.util.Map;
  */
 public final class HealthFile implements AllServiceListener {
     private static final Logger LOG = LoggerFactory.getLogger(HealthFile.class);
-    private static final String PROBLEM = "waystation.problem";
+    static final String PROBLEM = "waystation.problem";
     private static final int BYTES = 4_096;
 
     private final RandomAccessFile file;

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -168,6 +169,12 @@ public final class Node {
         Container made = Container.boot(installation, home, build);
         container = made;
         HealthFile.maintain(home, made.context());
+        offer(made.context(), Consumer.class, new ProblemReport(made.context()), "problem");
+        offer(
+                made.context(),
+                Consumer.class,
+                (Consumer<String>) this::stopAsDuplicate,
+                "duplicate");
         SettingsPublisher.publish(made.context(), settings, home, editor.overrides());
         offer(made.context(), Runnable.class, this::restart, "restart");
         offer(made.context(), UnaryOperator.class, editor, "settings");
@@ -185,6 +192,20 @@ public final class Node {
 
     private static <T> void offer(BundleContext context, Class<T> type, T service, String word) {
         context.registerService(type, service, FrameworkUtil.asDictionary(Map.of(SERVICE, word)));
+    }
+
+    /** For the transport. Returns at once; with this exit code, systemd does not restart a node. */
+    private void stopAsDuplicate(String reason) {
+        if (!stopping) {
+            stopping = true;
+            LOG.error("{}", reason);
+            Runnable exit =
+                    () -> {
+                        int unused = stop();
+                        Runtime.getRuntime().halt(ExitCode.ALREADY_RUNNING);
+                    };
+            Thread.ofPlatform().name("stop").daemon(false).start(exit);
+        }
     }
 
     private Set<Role> rolesToRun(Set<Role> installed) {

@@ -22,6 +22,7 @@ final class AlarmFindings {
                     "DR_LAG",
                     "DR_LINK",
                     "DR_SETTINGS",
+                    "DUPLICATE_NODE",
                     "JMS_BRIDGE_BROKEN",
                     "METADATA_LIMIT",
                     "QUARANTINE",

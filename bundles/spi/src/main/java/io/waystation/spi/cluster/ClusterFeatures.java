@@ -32,8 +32,8 @@ public interface ClusterFeatures {
     FeatureLevel level();
 
     /**
-     * Returns the cluster id. On a node it is present from level 2 on, and does not change while
-     * the node runs.
+     * Returns the cluster id. On a node it is present from level 2 on. It changes only if an
+     * earlier release left this node with another id than its controller's.
      */
     Optional<ClusterId> clusterId();
 
@@ -42,6 +42,14 @@ public interface ClusterFeatures {
      * level 2 on.
      */
     default boolean isUpgradedFromFirstRelease() {
+        return false;
+    }
+
+    /**
+     * Returns whether this node has lost its data and has not reached its cluster's controller yet.
+     * Such a node must not create a controller.
+     */
+    default boolean isRejoining() {
         return false;
     }
 

@@ -6,6 +6,11 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface NodeClock {
 
+    /** Returns the machine's clocks. */
+    static NodeClock machine() {
+        return ThreadEnvironment.MACHINE_CLOCK;
+    }
+
     /** Wall time in milliseconds since 1970; may jump either way. */
     long wallMs();
 

@@ -8,7 +8,9 @@ import java.util.random.RandomGenerator;
 
 /** The environment in production: the machine's clocks, and a thread for each executor. */
 public final class ThreadEnvironment implements NodeEnvironment {
-    private final NodeClock clock = new MachineClock();
+    static final NodeClock MACHINE_CLOCK = new MachineClock();
+
+    private final NodeClock clock;
     private final BiConsumer<String, Throwable> failures;
     private final ClusterFeatures features;
 
@@ -25,6 +27,13 @@ public final class ThreadEnvironment implements NodeEnvironment {
 
     /** Creates the environment of a node whose cluster has the given features. */
     public ThreadEnvironment(BiConsumer<String, Throwable> failures, ClusterFeatures features) {
+        this(failures, features, MACHINE_CLOCK);
+    }
+
+    /** Creates an environment with another clock than the machine's. */
+    public ThreadEnvironment(
+            BiConsumer<String, Throwable> failures, ClusterFeatures features, NodeClock clock) {
+        this.clock = clock;
         this.failures = failures;
         this.features = features;
     }

@@ -2,6 +2,7 @@ package io.waystation.spi.transport;
 
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.tls.NodeTls;
 
 import org.osgi.annotation.versioning.ProviderType;
@@ -36,6 +37,14 @@ public interface NodeTransport {
     /** Returns the active feature level and the id of this node's cluster. */
     default ClusterFeatures features() {
         return ClusterFeatures.latest();
+    }
+
+    /**
+     * Returns the clock for timers and expiry. In a cluster of three or more nodes, its wall time
+     * follows the majority if this machine's clock is wrong.
+     */
+    default NodeClock clock() {
+        return NodeClock.machine();
     }
 
     /** Returns this node's TLS service. */

@@ -14,4 +14,12 @@ public interface PeerDirectory {
      * learn of their removal. Idempotent.
      */
     void forget(Set<NodeId> removed);
+
+    /**
+     * Reports that a controller leader has responded to this node. That ends a rejoin, and
+     * reconciles the node's cluster id with the controller's. Idempotent.
+     *
+     * @param clusterId the id in the controller's topology; empty if it has none yet
+     */
+    default void followController(String clusterId) {}
 }

@@ -48,9 +48,49 @@ record ClusterSnapshot(
                 .orElse(current);
     }
 
+    /**
+     * Returns the state that a joining node must move to if it has lost its data. It never creates
+     * a cluster alone, and accepts another id only if none of its peers has the recorded one.
+     */
+    FeatureState rejoin(Optional<ClusterId> recorded) {
+        Optional<FeatureState> member =
+                states().filter(state -> recorded.isPresent() && state.clusterId().equals(recorded))
+                        .filter(state -> FeatureLevel.LATEST.isAtLeast(state.level()))
+                        .max(BY_LEVEL);
+        boolean isWaiting =
+                own.nodes().size() == 1
+                        || (recorded.isPresent() && !announced.keySet().containsAll(own.nodes()));
+        return member.orElseGet(() -> isWaiting ? own.state() : join());
+    }
+
+    /** Returns whether no connected node is a member of a cluster yet. */
+    boolean areAllJoining() {
+        return states().allMatch(state -> state.stage() == Stage.JOINING);
+    }
+
+    /**
+     * Reconciles an unconfirmed id with that of the controller which this node follows. The node
+     * takes that id, and confirms it once most nodes have it.
+     */
+    FeatureState following(ClusterId controllerId) {
+        FeatureState current = own.state();
+        if (current.clusterId().isEmpty() || current.isConfirmed()) {
+            return current;
+        }
+        List<FeatureState> holders =
+                states().filter(state -> state.clusterId().equals(Optional.of(controllerId)))
+                        .toList();
+        if (current.id().equals(controllerId)) {
+            return 2 * holders.size() > own.nodes().size() ? current.confirmed() : current;
+        }
+        long createdMs = holders.isEmpty() ? current.createdMs() : holders.getFirst().createdMs();
+        return new FeatureState(current.stage(), current.level(), controllerId, createdMs);
+    }
+
     private FeatureState join() {
         Optional<FeatureState> existing =
-                states().filter(state -> state.clusterId().isPresent()).max(BY_LEVEL);
+                states().filter(state -> state.clusterId().isPresent())
+                        .max(BY_LEVEL.thenComparing(FeatureState::isConfirmed));
         if (existing.isPresent()) {
             return existing.filter(state -> FeatureLevel.LATEST.isAtLeast(state.level()))
                     .orElse(own.state());

@@ -32,8 +32,22 @@ final class FeatureFile {
 
     /** Returns whether no release has run on this data directory. */
     boolean isNewNode() {
-        return Files.exists(data.resolve(NEW_NODE_MARKER))
-                || EXISTING_DATA.stream().map(data::resolve).noneMatch(Files::exists);
+        return isRestored() || EXISTING_DATA.stream().map(data::resolve).noneMatch(Files::exists);
+    }
+
+    /** Returns whether this is the first start after a restore. */
+    boolean isRestored() {
+        return Files.exists(data.resolve(NEW_NODE_MARKER));
+    }
+
+    /** Returns whether the file is unreadable, or is missing although other data exists. */
+    boolean isLostOrDamaged() {
+        try {
+            return read().isEmpty() && !isNewNode();
+        } catch (WaystationException e) {
+            // The file of a newer release is refused without a cause.
+            return e.getCause() != null;
+        }
     }
 
     /**

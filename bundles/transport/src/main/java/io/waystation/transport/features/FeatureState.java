@@ -13,8 +13,15 @@ import java.util.Optional;
  * @param id the cluster id; below active level 2, the id that the node proposes
  * @param createdMs when the id was generated, in milliseconds since the epoch, or {@link
  *     #FIRST_RELEASE_MS}
+ * @param isConfirmed whether the cluster is known to share the id. The second release could leave
+ *     the nodes of one cluster with different ids, so only confirmed ids tell clusters apart
  */
-record FeatureState(Stage stage, FeatureLevel level, ClusterId id, long createdMs) {
+record FeatureState(
+        Stage stage, FeatureLevel level, ClusterId id, long createdMs, boolean isConfirmed) {
+
+    FeatureState(Stage stage, FeatureLevel level, ClusterId id, long createdMs) {
+        this(stage, level, id, createdMs, false);
+    }
 
     /** The creation time of a cluster of the first release, which recorded none. */
     static final long FIRST_RELEASE_MS = 0;
@@ -44,13 +51,21 @@ record FeatureState(Stage stage, FeatureLevel level, ClusterId id, long createdM
         return activeLevel().isAtLeast(FeatureLevel.V2) ? Optional.of(id) : Optional.empty();
     }
 
+    Optional<ClusterId> confirmedId() {
+        return clusterId().filter(_ -> isConfirmed);
+    }
+
+    FeatureState confirmed() {
+        return new FeatureState(stage, level, id, createdMs, true);
+    }
+
     /** Returns whether the two states belong to different clusters. */
     boolean conflictsWith(FeatureState other) {
         return clusterId().isPresent() && other.clusterId().isPresent() && !id.equals(other.id);
     }
 
     FeatureState with(Stage nextStage, FeatureLevel nextLevel) {
-        return new FeatureState(nextStage, nextLevel, id, createdMs);
+        return new FeatureState(nextStage, nextLevel, id, createdMs, isConfirmed);
     }
 
     String encode() {
@@ -62,7 +77,9 @@ record FeatureState(Stage stage, FeatureLevel level, ClusterId id, long createdM
                 + id
                 + "\ncreatedMs="
                 + createdMs
-                + "\n";
+                + "\n"
+                // Repeating the id voids the confirmation if either copy is damaged.
+                + (isConfirmed ? "confirmedId=" + id + "\n" : "");
     }
 
     static FeatureState decode(Fields fields) {
@@ -70,6 +87,7 @@ record FeatureState(Stage stage, FeatureLevel level, ClusterId id, long createdM
                 fields.get("stage", Stage::valueOf),
                 fields.level("featureLevel"),
                 fields.get("clusterId", ClusterId::new),
-                fields.get("createdMs", Long::valueOf));
+                fields.get("createdMs", Long::valueOf),
+                fields.optional("confirmedId").equals(fields.optional("clusterId")));
     }
 }

@@ -37,6 +37,11 @@ final class Fields {
         }
     }
 
+    /** Returns a field's text, or an empty string if it is missing. */
+    String optional(String key) {
+        return values.getProperty(key, "").strip();
+    }
+
     FeatureLevel level(String key) {
         return get(key, value -> new FeatureLevel(Integer.parseInt(value)));
     }

@@ -4,6 +4,7 @@ import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.ClusterUpgrade;
@@ -44,9 +45,14 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     private static final long CONFIRM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int TASKS_MAX = 1_000;
 
+    /** Time for unconfirmed ids to be reconciled before their difference raises an alarm. */
+    private static final long RECONCILE_NS = TimeUnit.MINUTES.toNanos(1);
+
     private final NodeId self;
     private final FeatureFile file;
     private final NodeEnvironment environment;
+    private final Membership membership;
+    private final ReplicaAlarms alarms;
     private final PeerLevels peers = new PeerLevels(this::requiredLevel);
     private final List<Path> newerLogs;
     private final Map<NodeId, Announcement> announcements = new ConcurrentHashMap<>();
@@ -57,16 +63,30 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     private boolean hasWriteFailed;
     private boolean hasRefusedLowerLevel;
 
+    /** Loads or creates the state of a node that keeps no membership record. */
+    public NodeFeatures(NodeId self, Path data, boolean isStandalone, NodeEnvironment environment) {
+        this(self, data, isStandalone, environment, null, ReplicaAlarms.NONE);
+    }
+
     /**
      * Loads or creates the state. Call it before anything else writes to the data directory.
      *
+     * @param membershipFile the membership record, outside the data directory; null keeps none
      * @throws WaystationException ({@code FATAL}) if the state is unreadable or of a newer release
      */
-    public NodeFeatures(NodeId self, Path data, boolean isStandalone, NodeEnvironment environment) {
+    public NodeFeatures(
+            NodeId self,
+            Path data,
+            boolean isStandalone,
+            NodeEnvironment environment,
+            @Nullable Path membershipFile,
+            ReplicaAlarms alarms) {
+        this.alarms = alarms;
+        membership = new Membership(self, data, membershipFile, alarms);
         this.self = self;
         this.environment = environment;
         file = new FeatureFile(data);
-        Optional<FeatureState> stored = file.read();
+        Optional<FeatureState> stored = membership.load(file, isStandalone);
         FeatureState loaded = stored.orElseGet(this::initialState);
         Stage inCluster = loaded.stage() == Stage.STANDALONE ? Stage.JOINING : loaded.stage();
         FeatureState first =
@@ -105,6 +125,38 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     /** Returns the object in which the transport records its handshakes. */
     public PeerLevels peers() {
         return peers;
+    }
+
+    /** Returns the peers of the membership record, each as {@code id@host:port}. */
+    public List<String> recordedPeers() {
+        return membership.recordedPeers();
+    }
+
+    /** Returns the cluster id if nodes with another confirmed id must be refused. */
+    public Optional<ClusterId> confirmedId() {
+        return state.confirmedId();
+    }
+
+    @Override
+    public boolean isRejoining() {
+        return membership.isRejoining();
+    }
+
+    /**
+     * Notes that a controller leader has responded to this node. May block for the disk.
+     *
+     * @param clusterId the id in that controller's topology; empty if it has none yet
+     */
+    public synchronized void follow(String clusterId) {
+        if (state.stage() == Stage.JOINING) {
+            return;
+        }
+        membership.rejoined();
+        FeatureState next =
+                clusterId.isEmpty() ? state : snapshot().following(new ClusterId(clusterId));
+        if (!next.equals(state)) {
+            tryMoveTo(next);
+        }
     }
 
     /** Starts exchanging announcements. Call it once, and only on a cluster node. */
@@ -206,7 +258,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     }
 
     private synchronized void reconcile() {
-        FeatureState next = snapshot().next();
+        FeatureState next = nextState();
         if (!next.level().isAtLeast(requiredLevel())) {
             if (!hasRefusedLowerLevel) {
                 LOG.error(
@@ -219,9 +271,44 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
             }
             hasRefusedLowerLevel = true;
         } else if (!next.equals(state)) {
+            boolean isOtherCluster =
+                    state.stage() == Stage.JOINING
+                            && !next.clusterId().equals(membership.recordedId());
             tryMoveTo(next);
+            if (isOtherCluster && next.equals(state)) {
+                // All nodes had lost their data, and have created a new cluster.
+                membership.rejoined();
+            }
         }
+        recordMembership();
         notifyAll();
+    }
+
+    private FeatureState nextState() {
+        ClusterSnapshot snapshot = snapshot();
+        if (state.stage() != Stage.JOINING) {
+            return snapshot.next();
+        }
+        FeatureState next =
+                membership.isRejoining()
+                        ? snapshot.rejoin(membership.recordedId())
+                        : snapshot.next();
+        return snapshot.areAllJoining() && next.clusterId().isPresent() ? next.confirmed() : next;
+    }
+
+    private synchronized void recordMembership() {
+        Exchange running = exchange;
+        if (running != null) {
+            NodeTransport transport = running.transport;
+            membership.update(
+                    state,
+                    transport.nodes().stream()
+                            .filter(node -> !node.equals(self))
+                            .map(node -> node + "@" + transport.address(node))
+                            // A node that is being forgotten has no address.
+                            .filter(entry -> !entry.endsWith("@"))
+                            .toList());
+        }
     }
 
     private synchronized void tryMoveTo(FeatureState next) {
@@ -284,6 +371,9 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         /** Peers whose problem has been logged for the current connection. */
         private final Set<NodeId> reported = ConcurrentHashMap.newKeySet();
 
+        /** When each peer was first seen with another id, on the monotonic clock. */
+        private final Map<NodeId, Long> conflictsSinceNs = new ConcurrentHashMap<>();
+
         private final NodeTransport transport;
         private final NodeChannel channel;
 
@@ -308,13 +398,9 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         public void received(NodeId from, ByteBuffer message) {
             try {
                 Announcement announcement = Announcement.decode(message);
-                if (announcement.state().conflictsWith(state) && reported.add(from)) {
-                    LOG.error(
-                            "Node {} has cluster id {}, but this node has {}. Check cluster.nodes"
-                                    + " on both nodes",
-                            from,
-                            announcement.state().id(),
-                            state.id());
+                if (isRefused(from, announcement.state())) {
+                    peers.disconnect(from);
+                    return;
                 }
                 if (!announcement.equals(announcements.put(from, announcement))) {
                     executor.execute(NodeFeatures.this::reconcile);
@@ -329,8 +415,38 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
             }
         }
 
+        /** Checks the id of a peer; either id may have been confirmed since the handshake. */
+        private boolean isRefused(NodeId peer, FeatureState other) {
+            FeatureState own = state;
+            if (!own.conflictsWith(other)) {
+                conflictsSinceNs.remove(peer);
+                return false;
+            }
+            long nowNs = environment.clock().monotonicNs();
+            long sinceNs = conflictsSinceNs.computeIfAbsent(peer, _ -> nowNs);
+            boolean isRefused = own.isConfirmed() && other.isConfirmed();
+            // A peer of the second release reconciles its id only after its upgrade.
+            boolean canReconcile =
+                    peers.supported()
+                            .getOrDefault(peer, FeatureLevel.V1)
+                            .isAtLeast(FeatureLevel.V3);
+            if (isRefused || (canReconcile && nowNs - sinceNs > RECONCILE_NS)) {
+                new ForeignCluster(self, own.id().value(), peer, other.id().value())
+                        .raise(alarms, isRefused);
+            } else if (reported.add(peer)) {
+                LOG.warn(
+                        "Node {} has cluster id {}, but this node has {}. Upgraded nodes take the"
+                                + " id of their controller",
+                        peer,
+                        other.id(),
+                        own.id());
+            }
+            return isRefused;
+        }
+
         @Override
         public void disconnected(NodeId peer) {
+            conflictsSinceNs.remove(peer);
             announcements.remove(peer);
             reported.remove(peer);
         }

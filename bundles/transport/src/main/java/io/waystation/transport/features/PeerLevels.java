@@ -55,6 +55,14 @@ public final class PeerLevels {
         return () -> connections.remove(peer, connection);
     }
 
+    /** Closes the connection to a peer, if there is one. */
+    void disconnect(NodeId peer) {
+        Connection connection = connections.get(peer);
+        if (connection != null) {
+            connection.close().run();
+        }
+    }
+
     Map<NodeId, FeatureLevel> supported() {
         Map<NodeId, FeatureLevel> levels = new TreeMap<>();
         connections.forEach((peer, connection) -> levels.put(peer, connection.supported()));

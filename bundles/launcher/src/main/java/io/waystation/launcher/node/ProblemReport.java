@@ -1,0 +1,37 @@
+package io.waystation.launcher.node;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Lets a bundle that does not use the framework's API put one problem into the {@link HealthFile}.
+ * An empty text withdraws it. Thread-safe.
+ */
+final class ProblemReport implements Consumer<String> {
+    private final BundleContext context;
+    private @Nullable ServiceRegistration<ProblemReport> registration;
+
+    ProblemReport(BundleContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public synchronized void accept(String problem) {
+        if (registration != null) {
+            registration.unregister();
+            registration = null;
+        }
+        if (!problem.isEmpty()) {
+            registration =
+                    context.registerService(
+                            ProblemReport.class,
+                            this,
+                            FrameworkUtil.asDictionary(Map.of(HealthFile.PROBLEM, problem)));
+        }
+    }
+}

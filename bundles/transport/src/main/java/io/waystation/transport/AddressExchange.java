@@ -1,0 +1,76 @@
+package io.waystation.transport;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.NodeChannel;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * Spreads the current addresses of nodes. Each node sends its own entry of {@code cluster.nodes},
+ * and those that its connected peers have sent about themselves: {@code id@host:port}, one per
+ * line. Stored addresses are never sent, so an outdated address cannot replace a current one.
+ * Earlier releases do not open the channel. The listener methods run on the I/O thread.
+ */
+final class AddressExchange implements ChannelListener {
+    private static final String CHANNEL = "addresses";
+
+    private final ClusterNodes nodes;
+
+    /** The entries of this node and of the connected peers. */
+    private final Map<NodeId, String> firstHand = new ConcurrentSkipListMap<>();
+
+    private volatile @Nullable NodeChannel channel;
+
+    AddressExchange(ClusterNodes nodes) {
+        this.nodes = nodes;
+        firstHand.put(nodes.self(), nodes.self() + "@" + nodes.where(nodes.self()));
+    }
+
+    void begin(NodeTransport transport) {
+        channel = transport.open(CHANNEL, this);
+        nodes.all().forEach(this::send);
+    }
+
+    private void send(NodeId peer) {
+        NodeChannel open = channel;
+        if (open != null) {
+            // A peer that is not connected receives it when it connects.
+            boolean unused =
+                    open.send(
+                            peer,
+                            StandardCharsets.UTF_8.encode(String.join("\n", firstHand.values())));
+        }
+    }
+
+    @Override
+    public void connected(NodeId peer) {
+        send(peer);
+    }
+
+    @Override
+    public void received(NodeId from, ByteBuffer message) {
+        for (String entry : StandardCharsets.UTF_8.decode(message).toString().lines().toList()) {
+            NodeId node = ClusterNodes.nodeOf(entry);
+            if (node.equals(from)) {
+                nodes.relocate(entry);
+                if (!entry.equals(firstHand.put(node, entry))) {
+                    nodes.all().forEach(this::send);
+                }
+            } else if (!firstHand.containsKey(node)) {
+                nodes.relocate(entry);
+            }
+        }
+    }
+
+    @Override
+    public void disconnected(NodeId peer) {
+        firstHand.remove(peer);
+    }
+}

@@ -1,0 +1,90 @@
+package io.waystation.transport;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.alarm.ReplicaAlarms;
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.transport.features.ForeignCluster;
+
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Decides whether an authenticated peer may connect: it must not belong to another cluster, and no
+ * other process may be running under its node id. Thread-safe and non-blocking.
+ */
+final class Admission {
+    private static final String DUPLICATE_NODE = "DUPLICATE_NODE";
+
+    /** The refused process stops at once, so the alarm reports an event. */
+    private static final long DUPLICATE_ALARM_MS = TimeUnit.MINUTES.toMillis(10);
+
+    private final NodeId self;
+    private final Supplier<Optional<ClusterId>> confirmedId;
+    private final ReplicaAlarms alarms;
+    private final long incarnation = new SecureRandom().nextLong();
+    private final long startedNs = System.nanoTime();
+    private final CompletableFuture<String> duplicate = new CompletableFuture<>();
+
+    /**
+     * @param confirmedId supplies this node's cluster id once its cluster is known to share it
+     */
+    Admission(NodeId self, Supplier<Optional<ClusterId>> confirmedId, ReplicaAlarms alarms) {
+        this.self = self;
+        this.confirmedId = confirmedId;
+        this.alarms = alarms;
+    }
+
+    /** Completes, with the reason, when this process must stop because its node id is in use. */
+    CompletableFuture<String> duplicate() {
+        return duplicate;
+    }
+
+    Greeting greeting(int port, boolean isProbe) {
+        long uptimeMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs);
+        return new Greeting(incarnation, uptimeMs, port, isProbe, ownId());
+    }
+
+    /** Returns why a peer of another cluster is refused, after raising the alarm. */
+    Optional<String> objection(NodeId peer, Greeting greeting) {
+        String own = ownId();
+        String other = greeting.clusterId();
+        if (own.isEmpty() || other.isEmpty() || own.equals(other)) {
+            return Optional.empty();
+        }
+        new ForeignCluster(self, own, peer, other).raise(alarms, true);
+        return Optional.of("(node " + peer + ") belongs to another cluster, " + other);
+    }
+
+    /** Reports that two processes of a peer run at the same time. */
+    void refusedDuplicate(NodeId peer, PeerProcess connected, PeerProcess refused) {
+        alarms.raise(
+                new ReplicaAlarm(
+                        DUPLICATE_NODE,
+                        peer.value(),
+                        0,
+                        "Two processes claim to be node %s. The one at %s stays connected, and the one at %s was refused. Do not start a copy of a node; add a node with 'waystation join'."
+                                .formatted(peer, connected.address(), refused.address())),
+                DUPLICATE_ALARM_MS);
+    }
+
+    /**
+     * Handles a peer's report that another process is connected to it under this node's id. A peer
+     * that has just restarted may have met the copy first. So the older process keeps running while
+     * any peer admits it, and that peer stops the copy.
+     */
+    void refusedBy(NodeId peer, PeerProcess other, boolean isAdmittedElsewhere) {
+        if (!isAdmittedElsewhere || other.startedNs() - startedNs <= 0) {
+            duplicate.complete(
+                    "Node %s is already running at %s, as node %s reports. This process is a duplicate and stops. To move the node, stop the other process first; to add a node, use 'waystation join' in a new home."
+                            .formatted(self, other.address(), peer));
+        }
+    }
+
+    private String ownId() {
+        return confirmedId.get().map(ClusterId::value).orElse("");
+    }
+}

@@ -1,0 +1,46 @@
+package io.waystation.transport;
+
+import io.netty.buffer.ByteBuf;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * What an authenticated node says about itself in the handshake. It is sent only between releases
+ * that support feature level 3, whatever the active level.
+ *
+ * <p>Format, big-endian: length of the rest (2 bytes), incarnation (8), uptime (8), port (2), probe
+ * flag (1), length of the cluster id (1), cluster id. Readers ignore further bytes.
+ *
+ * @param incarnation random, and different for each start of a node
+ * @param uptimeMs time since that start
+ * @param port the sender's listening port
+ * @param isProbe whether the connection only checks that the sender would be admitted
+ * @param clusterId the sender's confirmed cluster id; empty if it has none
+ */
+record Greeting(long incarnation, long uptimeMs, int port, boolean isProbe, String clusterId) {
+    private static final int FIXED_BYTES = 2 * Long.BYTES + Short.BYTES + 2;
+
+    byte[] encode() {
+        byte[] id = clusterId.getBytes(StandardCharsets.US_ASCII);
+        return ByteBuffer.allocate(Short.BYTES + FIXED_BYTES + id.length)
+                .putShort((short) (FIXED_BYTES + id.length))
+                .putLong(incarnation)
+                .putLong(uptimeMs)
+                .putShort((short) port)
+                .put((byte) (isProbe ? 1 : 0))
+                .put((byte) id.length)
+                .put(id)
+                .array();
+    }
+
+    /** Reads the bytes that follow the length. */
+    static Greeting decode(ByteBuf in) {
+        return new Greeting(
+                in.readLong(),
+                in.readLong(),
+                in.readUnsignedShort(),
+                in.readBoolean(),
+                in.readCharSequence(in.readUnsignedByte(), StandardCharsets.US_ASCII).toString());
+    }
+}

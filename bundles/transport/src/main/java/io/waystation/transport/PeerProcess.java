@@ -1,0 +1,48 @@
+package io.waystation.transport;
+
+import io.netty.buffer.ByteBuf;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One running process of a peer.
+ *
+ * @param incarnation as in its {@link Greeting}
+ * @param startedNs when it started, on this node's monotonic clock
+ * @param address the host from which it connects, and its listening port
+ */
+record PeerProcess(long incarnation, long startedNs, String address) {
+
+    static PeerProcess of(Greeting greeting, SocketAddress remote) {
+        String host = remote instanceof InetSocketAddress inet ? inet.getHostString() : "" + remote;
+        return new PeerProcess(
+                greeting.incarnation(),
+                startedNs(greeting.uptimeMs()),
+                (host.contains(":") ? "[" + host + "]" : host) + ":" + greeting.port());
+    }
+
+    /** Length of the rest (2 bytes), incarnation (8), uptime in milliseconds (8), address. */
+    byte[] encode() {
+        byte[] text = address.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(Short.BYTES + 2 * Long.BYTES + text.length)
+                .putShort((short) (2 * Long.BYTES + text.length))
+                .putLong(incarnation)
+                .putLong(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs))
+                .put(text)
+                .array();
+    }
+
+    /** Reads the bytes that follow the length. */
+    static PeerProcess decode(ByteBuf in) {
+        return new PeerProcess(
+                in.readLong(), startedNs(in.readLong()), in.toString(StandardCharsets.UTF_8));
+    }
+
+    private static long startedNs(long uptimeMs) {
+        return System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(uptimeMs);
+    }
+}

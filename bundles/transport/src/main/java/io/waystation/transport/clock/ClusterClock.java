@@ -1,0 +1,245 @@
+package io.waystation.transport.clock;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.alarm.ReplicaAlarms;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.NodeChannel;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The wall clock of a cluster. It is the machine's clock unless that differs from the clock that
+ * {@link ClockVote} chooses. Thread-safe; reading it takes no lock.
+ *
+ * <p>Each node measures its peers' clocks when they connect and once a second, on a channel that
+ * earlier releases do not open. A request is the byte 1 and the sender's monotonic time. The
+ * response is the byte 2, that time, and the responder's uncorrected wall time. Times are
+ * milliseconds in 8 bytes, big-endian.
+ */
+public final class ClusterClock implements NodeClock, AutoCloseable {
+    /** Clocks that differ by more than this disagree. */
+    static final long SKEW_MS_MAX = 5_000;
+
+    private static final String CHANNEL = "clock";
+    private static final String CLOCK_SKEW = "CLOCK_SKEW";
+    private static final byte REQUEST = 1;
+    private static final byte RESPONSE = 2;
+    private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int TASKS_MAX = 16;
+
+    /** A peer that is down keeps its vote, until drift could have invalidated the reading. */
+    private static final long READING_AGE_MS_MAX = TimeUnit.HOURS.toMillis(12);
+
+    private final NodeClock machine;
+    private final NodeTransport transport;
+    private final ReplicaAlarms alarms;
+    private final SerialExecutor executor;
+    private final Map<NodeId, Measurement> measurements = new TreeMap<>(); // Guarded by this.
+    private volatile @Nullable NodeChannel channel;
+
+    /** Null while the machine's clock applies unchecked. */
+    private volatile @Nullable Choice choice;
+
+    private record Measurement(ClockReading reading, long takenMs) {}
+
+    private record Choice(long offsetMs, boolean isOwn) {}
+
+    private ClusterClock(
+            NodeClock machine,
+            NodeTransport transport,
+            NodeEnvironment environment,
+            ReplicaAlarms alarms) {
+        this.machine = machine;
+        this.transport = transport;
+        this.alarms = alarms;
+        executor = environment.executor(CHANNEL, TASKS_MAX);
+    }
+
+    /**
+     * Starts comparing clocks.
+     *
+     * @param machine this node's uncorrected clock
+     */
+    public static ClusterClock start(
+            NodeClock machine,
+            NodeTransport transport,
+            NodeEnvironment environment,
+            ReplicaAlarms alarms) {
+        ClusterClock clock = new ClusterClock(machine, transport, environment, alarms);
+        clock.channel = transport.open(CHANNEL, clock.new Listener());
+        clock.executor.execute(clock::tick);
+        return clock;
+    }
+
+    @Override
+    public long wallMs() {
+        long machineMs = machine.wallMs();
+        Choice current = choice;
+        if (current == null) {
+            return machineMs;
+        }
+        // A jump of the machine's clock has no effect before the next vote has accepted it.
+        long chosenMs = monotonicMs() + current.offsetMs();
+        return current.isOwn() && Math.abs(machineMs - chosenMs) <= SKEW_MS_MAX
+                ? machineMs
+                : chosenMs;
+    }
+
+    @Override
+    public long monotonicNs() {
+        return machine.monotonicNs();
+    }
+
+    private long monotonicMs() {
+        return Math.floorDiv(machine.monotonicNs(), 1_000_000);
+    }
+
+    private void tick() {
+        executor.schedule(INTERVAL_NS, this::tick);
+        transport.nodes().forEach(this::request);
+        report(vote());
+    }
+
+    private void request(NodeId peer) {
+        send(peer, ByteBuffer.allocate(1 + Long.BYTES).put(REQUEST).putLong(monotonicMs()));
+    }
+
+    private void send(NodeId peer, ByteBuffer message) {
+        NodeChannel open = channel;
+        if (open != null) {
+            // A lost message is made up for at the next interval.
+            boolean unused = open.send(peer, message.flip());
+        }
+    }
+
+    private synchronized void measured(NodeId peer, long requestedMs, long peerWallMs) {
+        long nowMs = monotonicMs();
+        ClockReading reading = new ClockReading(peerWallMs - nowMs, nowMs - requestedMs, true);
+        Measurement previous = measurements.get(peer);
+        // Keeping the more precise of two consistent readings avoids jitter.
+        if (previous != null
+                && previous.reading().distanceMs(reading) == 0
+                && previous.reading().errorMs() <= reading.errorMs()) {
+            reading =
+                    new ClockReading(
+                            previous.reading().offsetMs(), previous.reading().errorMs(), true);
+        }
+        measurements.put(peer, new Measurement(reading, nowMs));
+        Outcome unused = vote();
+    }
+
+    private synchronized void disconnected(NodeId peer) {
+        measurements.computeIfPresent(
+                peer,
+                (_, last) ->
+                        new Measurement(
+                                new ClockReading(
+                                        last.reading().offsetMs(), last.reading().errorMs(), false),
+                                last.takenMs()));
+    }
+
+    private record Outcome(ClockVote vote, Map<NodeId, ClockReading> peers) {}
+
+    private synchronized Outcome vote() {
+        long beforeMs = monotonicMs();
+        long wallMs = machine.wallMs();
+        long nowMs = monotonicMs();
+        Set<NodeId> nodes = transport.nodes();
+        measurements.values().removeIf(each -> nowMs - each.takenMs() > READING_AGE_MS_MAX);
+        Map<NodeId, ClockReading> peers = new TreeMap<>();
+        measurements.forEach((peer, each) -> peers.put(peer, each.reading()));
+        peers.keySet().retainAll(nodes);
+        ClockReading own = new ClockReading(wallMs - nowMs, nowMs - beforeMs, true);
+        ClockVote vote = new ClockVote(own, peers.values(), nodes.size());
+        ClockReading chosen = vote.choice();
+        choice = vote.isPossible() ? new Choice(chosen.offsetMs(), chosen.equals(own)) : null;
+        return new Outcome(vote, peers);
+    }
+
+    /** A node that agrees with the majority leaves the alarm to the node that does not. */
+    private void report(Outcome outcome) {
+        ClockReading own = outcome.vote().own();
+        Optional<ClockReading> majority = outcome.vote().majority();
+        List<Map.Entry<NodeId, ClockReading>> differing =
+                outcome.peers().entrySet().stream()
+                        .filter(peer -> peer.getValue().isCurrent())
+                        .filter(peer -> !peer.getValue().agreesWith(own))
+                        .toList();
+        String self = transport.self().value();
+        if (differing.isEmpty() || majority.filter(own::agreesWith).isPresent()) {
+            alarms.clear(CLOCK_SKEW, self);
+            return;
+        }
+        long aheadMs = own.offsetMs() - majority.orElse(differing.getFirst().getValue()).offsetMs();
+        String reference =
+                majority.isPresent()
+                        ? "the majority of the nodes"
+                        : "node " + differing.getFirst().getKey();
+        String followed =
+                majority.isPresent()
+                        ? "the majority"
+                        : outcome.vote().isPossible() ? "the earliest clock" : "the master's clock";
+        alarms.raise(
+                new ReplicaAlarm(
+                        CLOCK_SKEW,
+                        self,
+                        aheadMs,
+                        "The clock of node %s is %d s %s %s. Timers and expiry follow %s. Synchronize the clocks, for example with NTP."
+                                .formatted(
+                                        self,
+                                        Math.round(Math.abs(aheadMs) / 1_000.0),
+                                        aheadMs > 0 ? "ahead of" : "behind",
+                                        reference,
+                                        followed)));
+    }
+
+    @Override
+    public void close() {
+        NodeChannel open = channel;
+        if (open != null) {
+            open.close();
+        }
+        executor.close();
+    }
+
+    /** Responds on the I/O thread, so that a measurement precedes any election on a connection. */
+    private final class Listener implements ChannelListener {
+        @Override
+        public void connected(NodeId peer) {
+            request(peer);
+        }
+
+        @Override
+        public void received(NodeId from, ByteBuffer message) {
+            byte kind = message.get();
+            if (kind == REQUEST) {
+                send(
+                        from,
+                        ByteBuffer.allocate(1 + 2 * Long.BYTES)
+                                .put(RESPONSE)
+                                .putLong(message.getLong())
+                                .putLong(machine.wallMs()));
+            } else if (kind == RESPONSE) {
+                measured(from, message.getLong(), message.getLong());
+            }
+        }
+
+        @Override
+        public void disconnected(NodeId peer) {
+            ClusterClock.this.disconnected(peer);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.waystation.transport.features;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.alarm.ReplicaAlarms;
+
+/** Two nodes that have met and have different cluster ids. Immutable. */
+public record ForeignCluster(NodeId self, String ownId, NodeId peer, String peerId) {
+    /** Longer than the interval at which the peer connects or announces its id again. */
+    private static final long ALARM_MS = 30_000;
+
+    /**
+     * Raises or extends the alarm.
+     *
+     * @param isRefused whether the nodes refuse each other's connections
+     */
+    public void raise(ReplicaAlarms alarms, boolean isRefused) {
+        String effect =
+                isRefused
+                        ? "They exchange no data."
+                        : "Their ids come from an earlier release and could not be reconciled.";
+        alarms.raise(
+                new ReplicaAlarm(
+                        "FOREIGN_CLUSTER",
+                        peer.value(),
+                        0,
+                        "Node %s belongs to cluster %s, but node %s belongs to cluster %s. %s If they are meant to be one cluster, stop the node with the wrong id and run 'waystation node reset' on it."
+                                .formatted(peer, peerId, self, ownId, effect)),
+                ALARM_MS);
+    }
+}

@@ -1,0 +1,240 @@
+package io.waystation.transport;
+
+import org.junit.jupiter.api.Tag;
+import static io.waystation.transport.Homes.await;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.transport.NodeChannel;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A node that loses its data rejoins its cluster, and nodes of different clusters stay apart. */
+final class MembershipTest {
+    private static final String FOREIGN = "FOREIGN_CLUSTER";
+    private static final List<String> ALL = List.of("n1", "n2", "n3");
+
+    private final Homes homes;
+
+    MembershipTest(@TempDir Path root) {
+        homes = new Homes(root);
+    }
+
+    @AfterEach
+    void stopAll() {
+        homes.close();
+    }
+
+    @Test
+    void emptiedFirstNodeWaitsAcrossRestartsAndThenRejoins() throws IOException {
+        homes.grow();
+        ClusterId id = id("n1").orElseThrow();
+        homes.stop("n1", "n2", "n3");
+        homes.emptyData("n1");
+
+        for (int start = 0; start < 2; start++) {
+            assertEquals(3, homes.start("n1").nodes().size());
+            assertEquals(Optional.empty(), id("n1"));
+            assertTrue(homes.problem("n1").contains("waits for its cluster [n2, n3]"));
+            homes.stop("n1");
+        }
+        homes.start("n3", "n1");
+        homes.start("n1");
+        await(() -> id("n1").equals(Optional.of(id)));
+        homes.stop("n1");
+
+        assertTrue(homes.start("n1").features().isRejoining(), "no controller has responded");
+        homes.node("n1").followController(id.value());
+        assertFalse(features("n1").isRejoining());
+        assertEquals("", homes.problem("n1"));
+        assertEquals(List.of(), homes.node("n1").alarms());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void upgradedHomeIsProtectedFromItsFirstStart(int level) throws IOException {
+        writeOldState("n1", level, "abc");
+        writeOldState("n2", level, "abc");
+        Files.writeString(homes.data("n1").resolve("cluster-nodes"), "n2@" + homes.address("n2"));
+        homes.start("n1");
+        homes.stop("n1");
+        homes.emptyData("n1");
+
+        homes.start("n2", "n1");
+        assertTrue(homes.start("n1").features().isRejoining());
+        await(() -> Homes.read(stateFile("n1")).contains("stage=MEMBER"));
+        await(() -> id("n1").equals(id("n2")));
+        assertEquals(new FeatureLevel(level), features("n1").level());
+    }
+
+    @Test
+    @Tag("full")
+    void nodesThatHaveAllLostTheirDataFormANewCluster() throws IOException {
+        homes.grow();
+        Optional<ClusterId> former = id("n1");
+        homes.stop("n1", "n2", "n3");
+        for (String node : ALL) {
+            homes.emptyData(node);
+            homes.start(node);
+        }
+        await(() -> ALL.stream().noneMatch(node -> features(node).isRejoining()));
+        assertNotEquals(former, id("n1"));
+        assertEquals(1, ALL.stream().map(node -> id(node).orElseThrow()).distinct().count());
+    }
+
+    @Test
+    @Tag("full")
+    void emptiedNodeWithADamagedRecordWaitsUntilAPeerCalls() throws IOException {
+        homes.grow();
+        homes.stop("n1", "n2", "n3");
+        homes.emptyData("n1");
+        Path record = homes.record("n1");
+        Files.writeString(record, Homes.read(record).replace("peers=n2", "peers=n6"));
+
+        assertEquals(1, homes.start("n1").nodes().size());
+        assertEquals(Optional.empty(), id("n1"));
+        homes.start("n2", "n1");
+        await(() -> id("n1").equals(id("n2")) && Homes.read(record).contains("peers=n2"));
+    }
+
+    @Test
+    void damagedStateIsRestoredFromTheRecord() throws IOException {
+        Optional<ClusterId> id = homes.start("n1").features().clusterId();
+        homes.stop("n1");
+        Files.writeString(stateFile("n1"), "stage=MEM");
+        assertEquals(id, homes.start("n1").features().clusterId());
+    }
+
+    @Test
+    @Tag("full")
+    void restoredOrStandaloneNodeForgetsItsPeers() throws IOException {
+        homes.grow();
+        homes.stop("n1", "n2", "n3");
+        homes.emptyData("n1");
+        Files.createFile(homes.data("n1").resolve("new-node"));
+        assertTrue(homes.start("n1").features().clusterId().isPresent());
+        assertTrue(Homes.read(homes.record("n1")).contains("peers=\n"));
+
+        homes.startStandalone("n2");
+        assertFalse(Files.exists(homes.record("n2")));
+    }
+
+    @Test
+    @Tag("full")
+    void decommissionedNodeLeavesTheRecord() {
+        homes.grow();
+        homes.node("n1").forget(Set.of(new NodeId("n3")));
+        await(() -> !Homes.read(homes.record("n1")).contains("n3@"));
+    }
+
+    @Test
+    void recordThatCannotBeWrittenRaisesAnAlarm() throws IOException {
+        Path obstacle = Files.createDirectories(homes.record("n1").resolve("obstacle"));
+        Files.createDirectories(homes.data("n1").resolve("groups"));
+        homes.start("n1");
+        assertNotEquals("", homes.alarm("n1", "MEMBERSHIP_NOT_RECORDED"));
+        Files.delete(obstacle);
+        Files.delete(homes.record("n1"));
+        await(() -> homes.node("n1").alarms().isEmpty());
+    }
+
+    @Test
+    void nodesOfDifferentClustersExchangeNothingAndBothRaiseAnAlarm() {
+        homes.start("n1");
+        homes.start("n2");
+        homes.stop("n1");
+        Heard heard = new Heard();
+        homes.node("n2").open("c", heard);
+        homes.start("n1", "n2").open("c", new Heard());
+
+        for (String node : List.of("n1", "n2")) {
+            await(() -> !homes.alarm(node, FOREIGN).isEmpty());
+            assertTrue(homes.alarm(node, FOREIGN).contains(id("n1").orElseThrow().value()));
+            assertTrue(homes.alarm(node, FOREIGN).contains(id("n2").orElseThrow().value()));
+        }
+        assertEquals(List.of(), heard.lines());
+        assertEquals(1, homes.node("n2").nodes().size());
+    }
+
+    @Test
+    void differingIdsOfAWorkingClusterAreReconciledWithItsController() throws IOException {
+        writeOldState("n1", 2, "replaced-disk");
+        writeOldState("n2", 2, "abc");
+        writeOldState("n3", 2, "abc");
+        homes.start("n3", "n1", "n2");
+        homes.start("n2", "n1", "n3");
+        homes.start("n1", "n2", "n3");
+        for (String node : List.of("n2", "n3", "n1")) {
+            awaitConfirmed(node, "abc");
+        }
+        assertEquals(Optional.of(new ClusterId("abc")), id("n1"));
+        assertEquals("", homes.alarm("n1", FOREIGN) + homes.alarm("n2", FOREIGN));
+
+        homes.node("n1").followController("other");
+        assertEquals(Optional.of(new ClusterId("abc")), id("n1"));
+    }
+
+    @Test
+    void connectedNodesSeparateWhenTheirDifferentIdsAreConfirmed() throws IOException {
+        writeOldState("n1", 2, "abc");
+        writeOldState("n2", 2, "abc");
+        writeOldState("n3", 2, "other");
+        homes.start("n3");
+        homes.node("n3").followController("other");
+        homes.node("n3").open("c", new Heard());
+        homes.start("n2", "n1");
+        NodeChannel channel = homes.start("n1", "n2", "n3").open("c", new Heard());
+        await(() -> channel.isConnected(new NodeId("n3")));
+
+        awaitConfirmed("n1", "abc");
+        await(() -> !channel.isConnected(new NodeId("n3")));
+        await(() -> !homes.alarm("n1", FOREIGN).isEmpty() && !homes.alarm("n3", FOREIGN).isEmpty());
+    }
+
+    /** Reports the controller's id repeatedly, as a node that polls the topology does. */
+    private void awaitConfirmed(String node, String id) {
+        await(
+                () -> {
+                    homes.node(node).followController(id);
+                    return Homes.read(stateFile(node)).contains("confirmedId=" + id);
+                });
+    }
+
+    /** Writes the state as the second release did. */
+    private void writeOldState(String node, int level, String id) throws IOException {
+        Files.createDirectories(homes.data(node).resolve("groups"));
+        Files.writeString(
+                stateFile(node),
+                "stage=MEMBER\nfeatureLevel=%d\nclusterId=%s\ncreatedMs=5\n".formatted(level, id));
+    }
+
+    private Path stateFile(String node) {
+        return homes.data(node).resolve("cluster.properties");
+    }
+
+    private ClusterFeatures features(String node) {
+        return homes.node(node).features();
+    }
+
+    private Optional<ClusterId> id(String node) {
+        return features(node).clusterId();
+    }
+}

@@ -1,0 +1,91 @@
+package io.waystation.transport;
+
+import org.junit.jupiter.api.Tag;
+import static io.waystation.transport.Cluster.text;
+import static io.waystation.transport.Homes.await;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.transport.NodeChannel;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Nodes find each other at new addresses, and tell a moved node from a copy of one. */
+final class MovedAndCopiedNodesTest {
+    private static final String DUPLICATE = "DUPLICATE_NODE";
+
+    private final Homes homes;
+
+    MovedAndCopiedNodesTest(@TempDir Path root) {
+        homes = new Homes(root);
+    }
+
+    @AfterEach
+    void stopAll() {
+        homes.close();
+    }
+
+    @Test
+    @Tag("full")
+    void grownClusterMeetsAfterAllNodesHaveMoved() {
+        homes.grow();
+        homes.stop("n1", "n2", "n3");
+        homes.move("n1", "n2", "n3");
+
+        homes.start("n1");
+        NodeChannel channel = homes.start("n2", "n1").open("c", new Heard());
+        homes.start("n3", "n1").open("c", new Heard());
+
+        await(() -> channel.isConnected(new NodeId("n3")));
+        await(() -> Homes.read(homes.record("n1")).contains("n3@" + homes.address("n3")));
+        await(() -> homes.node("n3").address(new NodeId("n2")).equals(homes.address("n2")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1,n2", "n2,n1"})
+    void copyIsRefusedAndTheOriginalStaysConnected(String original, String peer) {
+        Heard heard = new Heard();
+        homes.start(peer).open("c", heard);
+        NodeChannel channel = homes.start(original, peer).open("c", new Heard());
+        await(() -> channel.isConnected(new NodeId(peer)));
+
+        String copy = original + "-copy";
+        assertThrows(WaystationException.class, () -> homes.start(copy, peer));
+
+        assertTrue(homes.stopReason(copy).contains(":" + homes.port(original)));
+        String alarm = homes.alarm(peer, DUPLICATE);
+        assertTrue(alarm.contains(":" + homes.port(original) + " stays connected"), alarm);
+        assertTrue(alarm.contains(":" + homes.port(copy) + " was refused"), alarm);
+        assertTrue(channel.send(new NodeId(peer), text("still here")));
+        heard.await("+" + original, original + ": still here");
+        assertEquals("", homes.stopReason(original));
+        assertEquals(homes.address(original), homes.node(peer).address(new NodeId(original)));
+    }
+
+    /** The raw peer stands for a process whose machine lost power: its connection stays open. */
+    @Test
+    @Tag("full")
+    void nodeThatRestartsElsewhereBeforeItsConnectionTimesOutIsAdmitted() throws IOException {
+        Heard heard = new Heard();
+        homes.start("n2").open("c", heard);
+        try (RawPeer dead = new RawPeer(Homes.HOST, homes.port("n2"))) {
+            dead.agree(new NodeId("n1"));
+            homes.start("n1", "n2").open("c", new Heard());
+            heard.await("+n1");
+        }
+        assertEquals("", homes.stopReason("n1"));
+        assertEquals(List.of(), homes.node("n2").alarms());
+    }
+}
