@@ -1,6 +1,5 @@
 package io.waystation.transport;
 
-import org.junit.jupiter.api.Tag;
 import static io.waystation.transport.Homes.await;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +13,7 @@ import io.waystation.spi.transport.NodeChannel;
 import io.waystation.transport.clock.ClusterClock;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

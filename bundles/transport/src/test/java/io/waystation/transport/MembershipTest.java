@@ -1,6 +1,5 @@
 package io.waystation.transport;
 
-import org.junit.jupiter.api.Tag;
 import static io.waystation.transport.Homes.await;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -15,6 +14,7 @@ import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.transport.NodeChannel;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

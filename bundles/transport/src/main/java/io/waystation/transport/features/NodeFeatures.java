@@ -116,7 +116,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     private FeatureState initialState() {
         ClusterId id = ClusterId.generate(new SecureRandom());
         long nowMs = environment.clock().wallMs();
-        return file.isNewNode()
+        return file.isNewNode() || membership.isRejoining()
                 ? new FeatureState(Stage.JOINING, FeatureLevel.LATEST, id, nowMs)
                 : new FeatureState(
                         Stage.MEMBER, FeatureLevel.V1, id, FeatureState.FIRST_RELEASE_MS);

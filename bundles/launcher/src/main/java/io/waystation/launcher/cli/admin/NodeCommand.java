@@ -27,7 +27,8 @@ import java.util.Map;
             NodeCommand.Balance.class,
             NodeCommand.Drain.class,
             NodeCommand.Undrain.class,
-            RestartCommand.class
+            RestartCommand.class,
+            ResetCommand.class
         })
 public final class NodeCommand extends CommandGroup {
 

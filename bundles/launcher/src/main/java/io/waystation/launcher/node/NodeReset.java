@@ -1,0 +1,95 @@
+package io.waystation.launcher.node;
+
+import io.waystation.launcher.home.Home;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.store.lmdb.env.Folders;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Makes a stopped node forget its cluster, without deleting data. Its replicas move to the
+ * quarantine, and the rest of its state to {@code data/reset-N}. An interrupted reset can be
+ * repeated. Not thread-safe; the caller holds the node's lock.
+ */
+public record NodeReset(Home home) {
+    /** The transport waits for an existing cluster while this file exists. */
+    private static final String REJOINING = "rejoining";
+
+    /** The transport starts a new membership if this file exists. */
+    private static final String NEW_NODE = "new-node";
+
+    private static final String CLUSTER_STATE = "cluster.properties";
+    private static final Pattern UNAFFECTED =
+            Pattern.compile(
+                    "groups|container|node\\..*|emergency-reserve|lost\\+found|reset-[0-9]+|"
+                            + String.join("|", REJOINING, NEW_NODE, CLUSTER_STATE));
+    private static final Pattern QUARANTINED =
+            Pattern.compile(".*\\.(removed|left|damaged|rebuilt|reseeded)(-[0-9]+)?");
+
+    /** One rename. */
+    public record Move(Path source, Path target) {}
+
+    /** Returns the renames, in order. The cluster id is last, so that it guards the others. */
+    public List<Move> plan() {
+        Path aside = unused(home.data(), "reset-");
+        List<Move> moves = new ArrayList<>();
+        for (Path entry : Folders.list(home.groups())) {
+            String name = String.valueOf(entry.getFileName());
+            if (!name.contains(".")) {
+                moves.add(new Move(entry, unused(home.groups(), name + ".removed-")));
+            } else if (!QUARANTINED.matcher(name).matches()) {
+                moves.add(new Move(entry, aside.resolve("groups").resolve(name)));
+            }
+        }
+        for (Path entry : Folders.list(home.data())) {
+            String name = String.valueOf(entry.getFileName());
+            if (!UNAFFECTED.matcher(name).matches()) {
+                moves.add(new Move(entry, aside.resolve(name)));
+            }
+        }
+        if (Files.exists(home.data().resolve(CLUSTER_STATE))) {
+            moves.add(new Move(home.data().resolve(CLUSTER_STATE), aside.resolve(CLUSTER_STATE)));
+        }
+        return moves;
+    }
+
+    /**
+     * Carries out the reset.
+     *
+     * @param isNewCluster whether the node may create a cluster, instead of waiting for one
+     */
+    public void run(boolean isNewCluster) throws IOException {
+        String note =
+                "waystation node reset, by %s at %s\n"
+                        .formatted(System.getProperty("user.name"), Instant.now());
+        DurableFiles.replace(home.data().resolve(isNewCluster ? NEW_NODE : REJOINING), note);
+        DurableFiles.delete(home.data().resolve(isNewCluster ? REJOINING : NEW_NODE));
+        DurableFiles.delete(home.membership());
+        for (Move move : plan()) {
+            Folders.make(move.target().resolve("..").normalize());
+            DurableFiles.move(move.source(), move.target());
+        }
+        Files.createDirectories(home.log());
+        Files.writeString(
+                home.log().resolve("reset.log"),
+                note,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+
+    private static Path unused(Path directory, String prefix) {
+        return IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> directory.resolve(prefix + number))
+                .filter(path -> !Files.exists(path))
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,223 @@
+package io.waystation.system.recovery;
+
+import static io.waystation.system.drill.ThreeNodes.LIMIT;
+import static io.waystation.system.drill.ThreeNodes.NAMES;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Waystation;
+import io.waystation.drill.cluster.FreePorts;
+import io.waystation.system.drill.ThreeNodes;
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.system.server.Locations;
+import io.waystation.system.server.ServerKind;
+
+import org.awaitility.Awaitility;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Three node processes that {@code setup}, {@code join} and {@code cluster repair} have made a
+ * cluster. The settings of the first node therefore name no other node.
+ */
+final class GrownCluster implements AutoCloseable {
+    static final String GROUP = "broker-a";
+
+    private static final String TIMEOUT = "--timeout=" + LIMIT.toSeconds();
+    private static final int PORTS = 8;
+
+    private final Path directory = ServerKind.WAYSTATION.emptyFolder();
+    private final Map<String, Integer> firstPorts = new HashMap<>();
+    private final Map<String, Process> processes = new HashMap<>();
+
+    /** Returns when all three nodes vote and have a replica that is in sync. */
+    void create(String strategy) throws Exception {
+        for (String node : NAMES) {
+            int port = FreePorts.row(PORTS);
+            firstPorts.put(node, port);
+            Files.createDirectories(home(node).resolve("etc"));
+            Files.writeString(
+                    settings(node),
+                    """
+                    nameserver.port = %d
+                    hazelcast.port = %d
+                    transport.port = %d
+                    console.port = %d
+                    broker.port = %d
+                    """
+                            .formatted(port, port + 1, port + 2, port + 3, port + 6));
+            start(node);
+        }
+        NAMES.forEach(this::awaitReady);
+        Path answers =
+                Files.writeString(
+                        directory.resolve("answers"), "node.id = n1\nbroker.strategy = sync\n");
+        run("n1", "setup", "--file=" + answers, TIMEOUT);
+        String token = awaitSuccess("n1", "node", "invite").strip();
+        run("n2", "join", token, "--name=n2", TIMEOUT);
+        run("n3", "join", token, "--name=n3", TIMEOUT);
+        await("three nodes", () -> json("n1", "cluster", "topology").path("nodes").size() == 3);
+        awaitSuccess("n1", "cluster", "repair");
+        if (!strategy.equals("sync")) {
+            awaitSuccess("n1", "config", "set", "group." + GROUP + ".strategy=" + strategy);
+            await(strategy, () -> group("n1").path("strategy").asText().equals(strategy));
+        }
+        awaitHealthy();
+    }
+
+    /** Starts a node without waiting for it. */
+    Process start(String node, String... jvmOptions) throws IOException {
+        ProcessBuilder builder =
+                new ProcessBuilder(
+                                Locations.installation().resolve("bin/waystation").toString(),
+                                "run",
+                                "--home=" + home(node))
+                        .redirectErrorStream(true)
+                        .redirectOutput(home(node).resolve("output").toFile());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment()
+                .put("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 " + String.join(" ", jvmOptions));
+        Process process = builder.start();
+        processes.put(node, process);
+        return process;
+    }
+
+    void kill(List<String> nodes) {
+        List<Process> killed =
+                nodes.stream().map(node -> Objects.requireNonNull(processes.remove(node))).toList();
+        killed.forEach(Process::destroyForcibly);
+        killed.forEach(process -> process.onExit().join());
+    }
+
+    /** Gives nodes new ports, and replaces the old ones in the settings of these nodes. */
+    void move(List<String> nodes) throws IOException {
+        for (String moved : nodes) {
+            int before = firstPort(moved);
+            int after = FreePorts.row(PORTS);
+            firstPorts.put(moved, after);
+            for (String node : nodes) {
+                String text = Files.readString(settings(node));
+                for (int i = 0; i < PORTS; i++) {
+                    text = text.replaceAll("\\b" + (before + i) + "\\b", "" + (after + i));
+                }
+                Files.writeString(settings(node), text);
+            }
+        }
+    }
+
+    /** Copies the home of a stopped node, and gives the copy its own ports. */
+    void copy(String node, String copy) throws Exception {
+        Process cp =
+                new ProcessBuilder("cp", "-a", home(node).toString(), home(copy).toString())
+                        .start();
+        assertEquals(0, cp.waitFor());
+        firstPorts.put(copy, firstPort(node));
+        move(List.of(copy));
+    }
+
+    Path home(String node) {
+        return directory.resolve(node);
+    }
+
+    Path settings(String node) {
+        return home(node).resolve("etc/waystation.properties");
+    }
+
+    /** Returns what the node has printed since its start. */
+    String output(String node) throws IOException {
+        return Files.readString(home(node).resolve("output"));
+    }
+
+    String nameServer(String node) {
+        return "127.0.0.1:" + firstPort(node);
+    }
+
+    String transportAddress(String node) {
+        return "127.0.0.1:" + (firstPort(node) + 2);
+    }
+
+    private int firstPort(String node) {
+        return Objects.requireNonNull(firstPorts.get(node));
+    }
+
+    String nameServers() {
+        return NAMES.stream().map(this::nameServer).collect(Collectors.joining(";"));
+    }
+
+    Waystation connect() {
+        return Waystation.connect(ClientOptions.of(nameServers()));
+    }
+
+    Outcome tell(String node, String... command) {
+        return CommandLine.tell(home(node), command);
+    }
+
+    String run(String node, String... command) {
+        Outcome outcome = tell(node, command);
+        assertEquals(0, outcome.code(), outcome::toString);
+        return outcome.out();
+    }
+
+    /** Repeats a command while the cluster cannot carry it out yet. */
+    String awaitSuccess(String node, String... command) {
+        return Awaitility.await(String.join(" ", command))
+                .atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> tell(node, command), outcome -> outcome.code() == 0)
+                .out();
+    }
+
+    JsonNode group(String node) throws IOException {
+        return json(node, "broker-group", "list").path(0);
+    }
+
+    private JsonNode json(String node, String... command) throws IOException {
+        return ThreeNodes.JSON.readTree(
+                awaitSuccess(
+                        node,
+                        Stream.concat(Stream.of(command), Stream.of("--json"))
+                                .toArray(String[]::new)));
+    }
+
+    /** Returns the report of {@code cluster check}, whether or not the check passes. */
+    String check(String node) {
+        return tell(node, "cluster", "check").out();
+    }
+
+    void awaitReady(String node) {
+        await(node + " is ready", () -> output(node).contains("READY node="));
+    }
+
+    void awaitInSync() {
+        NAMES.forEach(this::awaitReady);
+        await("three replicas in sync", () -> group("n2").path("inSync").size() == 3);
+    }
+
+    void awaitHealthy() {
+        awaitInSync();
+        awaitSuccess("n2", "cluster", "check");
+    }
+
+    static void await(String what, Callable<Boolean> condition) {
+        Awaitility.await(what).atMost(LIMIT).pollInterval(Duration.ofMillis(250)).until(condition);
+    }
+
+    @Override
+    public void close() {
+        kill(List.copyOf(processes.keySet()));
+    }
+}

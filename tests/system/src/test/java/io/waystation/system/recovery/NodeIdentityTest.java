@@ -1,0 +1,212 @@
+package io.waystation.system.recovery;
+
+import static io.waystation.system.drill.ThreeNodes.LIMIT;
+import static io.waystation.system.drill.ThreeNodes.NAMES;
+import static io.waystation.system.recovery.GrownCluster.GROUP;
+import static io.waystation.system.recovery.GrownCluster.await;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.PullResult;
+import io.waystation.client.Puller;
+import io.waystation.client.Waystation;
+import io.waystation.client.WaystationException;
+import io.waystation.wire.body.MessageQueue;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** Nodes that return empty, at other addresses, twice, or with a wrong clock. */
+@Tag("full")
+@Tag("recovery")
+final class NodeIdentityTest {
+    private static final String TOPIC = "Orders";
+
+    private final GrownCluster cluster = new GrownCluster();
+    private final Set<String> acknowledged = new TreeSet<>();
+
+    @AfterEach
+    void killAll() {
+        cluster.close();
+    }
+
+    /** The accidents share a cluster, because growing it takes longer than any of them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    void clusterSurvivesOneAccidentAfterAnother(String strategy) throws Exception {
+        cluster.create(strategy);
+        cluster.awaitSuccess("n1", "topic", "create", TOPIC);
+        send(1_000);
+
+        emptiedFirstNodeWaitsAndRejoins();
+        allNodesMove();
+        copyOfANodeIsRefused();
+        masterWithAWrongClockKeepsItsTimers();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    void nodeThatFoundedASecondClusterIsRefusedUntilItIsReset(String strategy) throws Exception {
+        cluster.create(strategy);
+        cluster.awaitSuccess("n1", "topic", "create", TOPIC);
+        send(100);
+        cluster.kill(List.of("n1"));
+        Files.move(cluster.home("n1").resolve("data"), cluster.home("n1").resolve("lost"));
+        Files.delete(cluster.home("n1").resolve("etc/cluster.membership"));
+        cluster.start("n1");
+        cluster.awaitReady("n1");
+
+        await("an alarm on n1", () -> cluster.check("n1").contains("FOREIGN_CLUSTER"));
+        await("an alarm on n2", () -> cluster.check("n2").contains("FOREIGN_CLUSTER"));
+        assertEquals(3, cluster.tell("n1", "node", "reset", "--yes").code());
+        cluster.kill(List.of("n1"));
+        assertEquals(1, cluster.tell("n1", "node", "reset").code());
+        assertTrue(cluster.run("n1", "node", "reset", "--yes").contains(GROUP + ".removed-1"));
+        cluster.start("n1");
+
+        cluster.awaitHealthy();
+        assertTrue(Files.exists(cluster.home("n1").resolve("data/groups/" + GROUP + ".removed-1")));
+        send(100);
+        assertAllReadable();
+    }
+
+    private void emptiedFirstNodeWaitsAndRejoins() throws Exception {
+        cluster.kill(NAMES);
+        Files.move(cluster.home("n1").resolve("data"), cluster.home("n1").resolve("lost"));
+        cluster.start("n1");
+        await(
+                "n1 has started",
+                () -> cluster.output("n1").matches("(?s).*(Not ready yet|READY).*"));
+
+        assertFalse(cluster.output("n1").contains("READY"), cluster.output("n1"));
+        assertTrue(
+                Files.readString(cluster.home("n1").resolve("data/node.health"))
+                        .contains("waits for its cluster [n2, n3]"));
+        assertThrows(WaystationException.class, () -> send(1));
+
+        cluster.start("n2");
+        cluster.start("n3");
+        cluster.awaitHealthy();
+        send(300);
+        assertAllReadable();
+    }
+
+    private void allNodesMove() throws Exception {
+        cluster.kill(NAMES);
+        cluster.move(NAMES);
+        cluster.copy("n3", "copy");
+        for (String node : NAMES) {
+            cluster.start(node);
+        }
+        cluster.awaitHealthy();
+        send(100);
+        assertAllReadable();
+    }
+
+    private void copyOfANodeIsRefused() throws Exception {
+        Process copy = cluster.start("copy");
+        await("the copy's end", () -> !copy.isAlive() || cluster.output("copy").contains("READY"));
+        assertFalse(cluster.output("copy").contains("READY"));
+        assertEquals(3, copy.waitFor());
+        assertTrue(cluster.output("copy").contains(cluster.transportAddress("n3")));
+
+        await("an alarm", () -> cluster.check("n3").contains("DUPLICATE_NODE"));
+        String report = cluster.check("n3");
+        assertTrue(report.contains(cluster.transportAddress("n3")), report);
+        assertTrue(report.contains(cluster.transportAddress("copy")), report);
+        assertEquals(3, cluster.group("n3").path("inSync").size());
+    }
+
+    /** n2 is a day ahead from its start, and depends on the route between n2 and n3. */
+    private void masterWithAWrongClockKeepsItsTimers() throws Exception {
+        long dueMs = System.currentTimeMillis() + Duration.ofHours(10).toMillis();
+        try (Waystation client = cluster.connect();
+                Producer producer = client.producer(ProducerOptions.group("timers"))) {
+            for (int i = 0; i < 100; i++) {
+                producer.send(Message.of(TOPIC, "timer " + i).withDeliveryTime(dueMs));
+            }
+        }
+        cluster.kill(List.of("n2"));
+        cluster.start("n2", "-Dwaystation.clock.offsetMs=" + TimeUnit.DAYS.toMillis(1));
+        cluster.awaitInSync();
+        await("an alarm", () -> cluster.check("n3").contains("CLOCK_SKEW"));
+        cluster.awaitSuccess("n3", "broker-group", "hand-over", GROUP, "n2");
+        cluster.kill(List.of("n1"));
+
+        // Timers fire in the order of their times, so this one would follow the others.
+        try (Waystation client = cluster.connect();
+                Producer producer = client.producer(ProducerOptions.group("timers"))) {
+            await(
+                    "a send",
+                    () -> isAcknowledged(producer, Message.of(TOPIC, "soon").withDelayLevel(1)));
+        }
+        acknowledged.add("soon");
+        await("the short timer", () -> read("n2").contains("soon"));
+        assertEquals(acknowledged, read("n2"));
+    }
+
+    private static boolean isAcknowledged(Producer producer, Message message) {
+        try {
+            producer.send(message);
+            return true;
+        } catch (WaystationException e) {
+            return false;
+        }
+    }
+
+    private void send(int count) {
+        int first = acknowledged.size();
+        List<String> bodies =
+                IntStream.range(first, first + count).mapToObj(i -> "order " + i).toList();
+        try (Waystation client = cluster.connect();
+                Producer producer = client.producer(ProducerOptions.group("orders"))) {
+            bodies.forEach(body -> producer.send(Message.of(TOPIC, body)));
+        }
+        acknowledged.addAll(bodies);
+    }
+
+    /** Every name server must lead to the master. */
+    private void assertAllReadable() {
+        for (String node : NAMES) {
+            Awaitility.await("routes at " + node)
+                    .atMost(LIMIT)
+                    .ignoreException(WaystationException.class)
+                    .until(() -> !read(node).isEmpty());
+            assertEquals(acknowledged, read(node));
+        }
+    }
+
+    private Set<String> read(String nameServer) {
+        Set<String> bodies = new TreeSet<>();
+        try (Waystation client =
+                Waystation.connect(ClientOptions.of(cluster.nameServer(nameServer)))) {
+            Puller puller = client.puller("verifier");
+            for (MessageQueue queue : puller.queues(TOPIC)) {
+                for (long offset = 0, end = puller.maxOffset(queue); offset < end; ) {
+                    PullResult result = puller.pull(queue, offset, "*", 1_000, 0);
+                    result.messages().forEach(message -> bodies.add(message.text()));
+                    offset = result.nextOffset();
+                }
+            }
+        }
+        return bodies;
+    }
+}
