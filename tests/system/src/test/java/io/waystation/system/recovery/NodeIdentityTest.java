@@ -18,6 +18,7 @@ import io.waystation.client.PullResult;
 import io.waystation.client.Puller;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.system.server.CommandLine;
 import io.waystation.wire.body.MessageQueue;
 
 import org.awaitility.Awaitility;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -92,14 +94,11 @@ final class NodeIdentityTest {
         cluster.kill(NAMES);
         Files.move(cluster.home("n1").resolve("data"), cluster.home("n1").resolve("lost"));
         cluster.start("n1");
-        await(
-                "n1 has started",
-                () -> cluster.output("n1").matches("(?s).*(Not ready yet|READY).*"));
+        cluster.awaitReady("n1");
 
-        assertFalse(cluster.output("n1").contains("READY"), cluster.output("n1"));
-        assertTrue(
-                Files.readString(cluster.home("n1").resolve("data/node.health"))
-                        .contains("waits for its cluster [n2, n3]"));
+        String status = CommandLine.run("", "status", "--home=" + cluster.home("n1")).out();
+        assertTrue(status.contains("degraded"), status);
+        assertTrue(status.contains("waits for its cluster [n2, n3]"), status);
         assertThrows(WaystationException.class, () -> send(1));
 
         cluster.start("n2");
@@ -178,7 +177,13 @@ final class NodeIdentityTest {
                 IntStream.range(first, first + count).mapToObj(i -> "order " + i).toList();
         try (Waystation client = cluster.connect();
                 Producer producer = client.producer(ProducerOptions.group("orders"))) {
-            bodies.forEach(body -> producer.send(Message.of(TOPIC, body)));
+            // The first send waits for a route.
+            producer.send(Message.of(TOPIC, bodies.getFirst()));
+            bodies.stream()
+                    .skip(1)
+                    .map(body -> producer.sendAsync(Message.of(TOPIC, body)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
         acknowledged.addAll(bodies);
     }
