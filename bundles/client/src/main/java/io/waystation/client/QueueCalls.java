@@ -55,7 +55,8 @@ final class QueueCalls {
                         .add("subscription", subscription.expression())
                         .add("subVersion", subscription.version())
                         .add("expressionType", subscription.expressionType())
-                        .addIfPresent(WaystationRequestCode.CONSUMER_FIELD, isConsumer ? "1" : null);
+                        .addIfPresent(
+                                WaystationRequestCode.CONSUMER_FIELD, isConsumer ? "1" : null);
         long timeoutMs = holdMs + core.options().callTimeoutMs();
         return reader(queue)
                 .thenCompose(

@@ -21,10 +21,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * Makes running consumers read again what they consumed in a part of the log that was lost.
  *
  * <p>A consumer that fails a message sends it back and moves its offset on. If a site failover, an
- * unclean election or a restore loses the retry, that offset would skip the message forever. Each of
- * these events leaves an offset gap. So while a group's stored offset is before a gap, the master
- * accepts a later one only as far as it has delivered the messages itself, and redirects a consumer
- * that pulls further on. Nothing is stored: the next master derives the same from offset and gap.
+ * unclean election or a restore loses the retry, that offset would skip the message forever. Each
+ * of these events leaves an offset gap. So while a group's stored offset is before a gap, the
+ * master accepts a later one only as far as it has delivered the messages itself, and redirects a
+ * consumer that pulls further on. Nothing is stored: the next master derives the same from offset
+ * and gap.
  *
  * <p>Thread-safe. The first use of a queue with a gap can read the disk.
  */
@@ -70,8 +71,8 @@ public final class RedeliveryGuard {
     }
 
     /**
-     * Returns false for a commit that skips such messages, if its sender has to be told. A member is
-     * redirected instead. Our client's Puller, which the console also uses, sets any offset.
+     * Returns false for a commit that skips such messages, if its sender has to be told. A member
+     * is redirected instead. Our client's Puller, which the console also uses, sets any offset.
      */
     public boolean admits(
             RemotingChannel channel,
