@@ -23,7 +23,6 @@ import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.JmsProtocol;
-import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.Names;
 import io.waystation.wire.message.StoredMessage;
 
@@ -427,9 +426,14 @@ public final class Admin {
         return messages.byId(topic, id);
     }
 
+    /** Returns whether a message with this producer-assigned id is stored or is a half message. */
+    public boolean hasMessageOrHalf(String topic, String id) {
+        return messages.hasMessageOrHalf(topic, id);
+    }
+
     /**
      * Republishes a stored message as a new one on the current master, keeping its body, flag and
-     * born timestamp.
+     * born timestamp. A retry or dead letter also keeps its number of attempts.
      *
      * @param group the producer group
      * @param queue the target; a negative id selects any queue of that broker group
@@ -440,23 +444,7 @@ public final class Admin {
             MessageQueue queue,
             StoredMessage message,
             Map<String, String> properties) {
-        String master = await(core.routes().refresh(queue.topic())).master(queue.brokerName());
-        if (master == null) {
-            throw new WaystationException(
-                    Failure.UNAVAILABLE,
-                    "broker group "
-                            + queue.brokerName()
-                            + " has no master for "
-                            + queue.topic()
-                            + " now");
-        }
-        change(
-                master,
-                SendRequests.again(
-                        ProducerOptions.checkedGroup(group),
-                        queue,
-                        message,
-                        MessageProperties.ofMap(properties)));
+        messages.sendAgain(group, queue, message, properties);
     }
 
     // --- asking

@@ -53,10 +53,14 @@ final class SendRequests {
     /** The request that has a message stored once more, its body as it is, compressed or not. */
     static RemotingCommand again(
             String group, MessageQueue queue, StoredMessage message, ByteBuffer properties) {
+        int retries = queue.topic().equals(message.topic()) ? message.reconsumeTimes() : 0;
         return head(RequestCode.SEND_MESSAGE_V2, group, queue, message.bornTimestamp())
                 .add("f", message.sysFlag() & OF_THE_BODY)
                 .add("h", message.flag())
                 .add("i", properties)
+                .add("j", retries)
+                // As the limit too, so that a retry does not become a dead letter.
+                .add("l", retries)
                 .withBody(copy(message.body()));
     }
 

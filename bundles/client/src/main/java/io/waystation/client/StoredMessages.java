@@ -4,8 +4,12 @@ import static io.waystation.client.Admin.request;
 
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.message.MessageProperties;
+import io.waystation.wire.message.Names;
 import io.waystation.wire.message.OffsetMessageId;
+import io.waystation.wire.message.StoredMessage;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -60,14 +64,47 @@ final class StoredMessages {
     }
 
     List<ReceivedMessage> byKey(String topic, String key, int max) {
-        return query(topic, key, max, false);
+        return query(topic, key, max, false, false);
     }
 
     List<ReceivedMessage> byId(String topic, String id) {
-        return query(topic, id, COPIES_MAX, true);
+        return query(topic, id, COPIES_MAX, true, false);
     }
 
-    private List<ReceivedMessage> query(String topic, String key, int max, boolean unique) {
+    boolean hasMessageOrHalf(String topic, String id) {
+        return !query(topic, id, COPIES_MAX, true, true).isEmpty();
+    }
+
+    void sendAgain(
+            String group,
+            MessageQueue queue,
+            StoredMessage message,
+            Map<String, String> properties) {
+        // A broker creates these topics on the first send; every broker group has the trace topic.
+        boolean isCreated = Names.isRetryTopic(queue.topic()) || Names.isDlqTopic(queue.topic());
+        String master =
+                admin.await(core.routes().refresh(isCreated ? Names.TRACE_TOPIC : queue.topic()))
+                        .master(queue.brokerName());
+        if (master == null) {
+            throw new WaystationException(
+                    Failure.UNAVAILABLE,
+                    "broker group "
+                            + queue.brokerName()
+                            + " has no master for "
+                            + queue.topic()
+                            + " now");
+        }
+        admin.change(
+                master,
+                SendRequests.again(
+                        ProducerOptions.checkedGroup(group),
+                        queue,
+                        message,
+                        MessageProperties.ofMap(properties)));
+    }
+
+    private List<ReceivedMessage> query(
+            String topic, String key, int max, boolean unique, boolean withHalf) {
         List<ReceivedMessage> found = new ArrayList<>();
         Map<String, String> masters = admin.await(core.routes().refresh(topic)).masters();
         for (Map.Entry<String, String> master : masters.entrySet()) {
@@ -82,7 +119,10 @@ final class StoredMessages {
                                                     .add("maxNum", max)
                                                     .add("beginTimestamp", 0)
                                                     .add("endTimestamp", Long.MAX_VALUE)
-                                                    .add("_UNIQUE_KEY_QUERY", unique),
+                                                    .add("_UNIQUE_KEY_QUERY", unique)
+                                                    .addIfPresent(
+                                                            WaystationRequestCode.HALF_FIELD,
+                                                            withHalf ? "1" : null),
                                             answer -> messages(answer, master.getKey())),
                             new ArrayList<>());
             found.addAll(some);

@@ -14,5 +14,8 @@ public final class WaystationRequestCode {
      */
     public static final String CONSUMER_FIELD = "waystationConsumer";
 
+    /** The header field that makes a message query also find an open transaction's message. */
+    public static final String HALF_FIELD = "waystationHalf";
+
     private WaystationRequestCode() {}
 }

@@ -7,8 +7,10 @@ import io.waystation.spi.store.StoreStatus;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** What of a group is committed and applied: all that readers may see. Thread-safe. */
 public final class GroupView {
@@ -106,6 +108,11 @@ public final class GroupView {
      */
     public long waiting(String topic) {
         return WaitingMessages.count(store, topic);
+    }
+
+    /** Returns an open transaction's message that matches, or null. Reads all of them. */
+    public @Nullable ByteBuffer findHalf(Predicate<ByteBuffer> matches) {
+        return WaitingMessages.findHalf(store, matches);
     }
 
     public StoreStatus storeStatus() {

@@ -6,12 +6,14 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.replication.KeptMessage;
 import io.waystation.spi.replication.KeptMessage.Kind;
+import io.waystation.spi.store.GroupStore;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Finds the messages in the records of a log tail, applied or not. Not thread-safe. */
 public final class RecordMessages {
@@ -19,9 +21,29 @@ public final class RecordMessages {
     private static final int SYSTEM_FLAG_AT = 36;
 
     private final Set<Long> recalled = new HashSet<>();
+    private final Set<Long> openHalves = new HashSet<>();
+    private final Set<Long> endedBeforeStart = new HashSet<>();
+    private final boolean isWholeLog;
     private long start = Long.MAX_VALUE;
 
-    /** Notes a record's recalls. Call it for all records of the tail before reading any. */
+    /** Creates a reader for a tail, whose group still has everything before it. */
+    public RecordMessages() {
+        this(false);
+    }
+
+    private RecordMessages(boolean isWholeLog) {
+        this.isWholeLog = isWholeLog;
+    }
+
+    /** Creates a reader for the log of a retained store, of which its group may have nothing. */
+    public static RecordMessages ofWholeLog() {
+        return new RecordMessages(true);
+    }
+
+    /**
+     * Notes a record's recalls and transactions. Call it for all records of the tail before reading
+     * any.
+     */
     public void survey(BatchRecord record) {
         start = Math.min(start, record.position());
         boolean isAfterMessage = false;
@@ -29,6 +51,16 @@ public final class RecordMessages {
             if (entries.kind() == EntryKind.TIMER_END
                     && !isDelivery(record, entries, isAfterMessage)) {
                 recalled.add(endedPosition(entries));
+            } else if (entries.kind() == EntryKind.HALF) {
+                openHalves.add(entries.position());
+            } else if (entries.kind() == EntryKind.HALF_END) {
+                openHalves.remove(endedPosition(entries));
+            }
+            if (isWholeLog
+                    && (entries.kind() == EntryKind.TIMER_END
+                            || entries.kind() == EntryKind.HALF_END)
+                    && endedPosition(entries) < start) {
+                endedBeforeStart.add(endedPosition(entries));
             }
             isAfterMessage = entries.kind() == EntryKind.MESSAGE;
         }
@@ -68,18 +100,28 @@ public final class RecordMessages {
                                 new KeptMessage(
                                         Kind.HALF,
                                         term,
-                                        new PendingMessage(entries.body()).message()));
+                                        new PendingMessage(entries.body()).message(),
+                                        openHalves.contains(entries.position())
+                                                ? 0
+                                                : KeptMessage.NEVER));
                 case EntryKind.TIMER_END -> {
                     if (isDelivery(record, entries, isAfterMessage)) {
                         KeptMessage last = messages.removeLast();
-                        messages.add(new KeptMessage(Kind.DELIVERED, term, last.message()));
+                        // Otherwise the timer is read too, or is known to the new master.
+                        boolean isOnlyCopy = isWholeLog && endedPosition(entries) < start;
+                        messages.add(
+                                new KeptMessage(
+                                        Kind.DELIVERED,
+                                        term,
+                                        last.message(),
+                                        isOnlyCopy ? 0 : KeptMessage.NEVER));
                     }
                 }
                 case EntryKind.HALF_END -> {
                     // The new master resolves a transaction itself if it began before the tail.
                     if (isAfterMessage
                             && messages.getLast().kind() == Kind.DELIVERED
-                            && endedPosition(entries) >= start) {
+                            && (isWholeLog || endedPosition(entries) >= start)) {
                         KeptMessage committed = messages.removeLast();
                         messages.add(new KeptMessage(Kind.DELIVERED, term, committed.message(), 0));
                     }
@@ -89,6 +131,34 @@ public final class RecordMessages {
             isAfterMessage = entries.kind() == EntryKind.MESSAGE;
         }
         return messages;
+    }
+
+    /**
+     * Reads the scheduled and half messages that retention has moved from a store's log to its
+     * state, until the visitor returns false.
+     */
+    public void readMoved(GroupStore store, Predicate<KeptMessage> visitor) {
+        byte[] prefix = {StateKeys.RETAINED, 1};
+        store.state()
+                .scan(
+                        prefix,
+                        prefix,
+                        (key, value) -> {
+                            long position = StateKeys.number(key, prefix.length);
+                            if (value.length == 0
+                                    || position >= start
+                                    || endedBeforeStart.contains(position)) {
+                                return true;
+                            }
+                            PendingMessage pending = new PendingMessage(ByteBuffer.wrap(value));
+                            boolean isHalf = !pending.producerGroup().isEmpty();
+                            return visitor.test(
+                                    new KeptMessage(
+                                            isHalf ? Kind.HALF : Kind.DELAYED,
+                                            Term.NONE,
+                                            pending.message(),
+                                            isHalf ? 0 : pending.dueMs()));
+                        });
     }
 
     private static Kind kind(ByteBuffer message) {

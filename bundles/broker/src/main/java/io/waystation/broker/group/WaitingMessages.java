@@ -6,7 +6,10 @@ import io.waystation.spi.store.GroupStore;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /**
  * Looks through the messages that wait for their time or for the end of their transaction, as far
@@ -37,8 +40,28 @@ final class WaitingMessages {
         return all.lookedAt > LOOKED_AT_MAX ? -1 : all.found;
     }
 
+    /** Returns the first half message that matches, among the first 100,000, or null. */
+    static @Nullable ByteBuffer findHalf(GroupStore store, Predicate<ByteBuffer> matches) {
+        List<Long> positions = new ArrayList<>();
+        byte[] prefix = {StateKeys.HALF};
+        store.state()
+                .scan(
+                        prefix,
+                        prefix,
+                        (key, value) ->
+                                positions.add(StateKeys.due(key).position())
+                                        && positions.size() < LOOKED_AT_MAX);
+        for (long position : positions) {
+            PendingMessage half = message(store, StateKeys.HALF, position);
+            if (half != null && matches.test(half.message())) {
+                return half.message();
+            }
+        }
+        return null;
+    }
+
     private boolean look(byte[] key, byte[] value) {
-        PendingMessage message = message(value[0], StateKeys.number(key, 2));
+        PendingMessage message = message(store, value[0], StateKeys.number(key, 2));
         if (message != null && message.content().topic().equals(topic)) {
             found++;
         }
@@ -47,7 +70,7 @@ final class WaitingMessages {
     }
 
     /** Null when it was delivered meanwhile. */
-    private @Nullable PendingMessage message(byte letter, long position) {
+    private static @Nullable PendingMessage message(GroupStore store, byte letter, long position) {
         byte[] copy = store.state().get(StateKeys.retained(true, position));
         if (copy != null) {
             return copy.length == 0 ? null : new PendingMessage(ByteBuffer.wrap(copy));

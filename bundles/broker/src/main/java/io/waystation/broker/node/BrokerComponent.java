@@ -1,9 +1,11 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.broker.replica.NodeQuarantine;
 import io.waystation.broker.replica.scrub.ScrubTarget;
 import io.waystation.broker.replica.scrub.Scrubber;
 import io.waystation.spi.access.ClientAccess;
+import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.replication.GroupQuarantines;
@@ -64,7 +66,9 @@ public final class BrokerComponent {
     private final BundleContext context;
     private final ServiceRegistration<GroupBackups> backups;
     private final ServiceRegistration<SiteGroups> sites;
+    private final NodeQuarantine quarantine;
     private final ServiceRegistration<GroupQuarantines> quarantines;
+    private final ServiceRegistration<NodeAlarmSource> quarantineAlarm;
     private @Nullable ServiceRegistration<BrokerComponent> registration;
     private @Nullable ServiceRegistration<BrokerComponent> problem;
     private boolean isClosed;
@@ -128,9 +132,9 @@ public final class BrokerComponent {
                         GroupBackups.class,
                         new HostedBackups(groups, protection.backup_dutyPercent()),
                         null);
-        quarantines =
-                context.registerService(
-                        GroupQuarantines.class, new HostedQuarantines(groups), null);
+        quarantine = new NodeQuarantine(groups.directory(), stores, node.environment());
+        quarantines = context.registerService(GroupQuarantines.class, quarantine, null);
+        quarantineAlarm = context.registerService(NodeAlarmSource.class, quarantine, null);
     }
 
     private List<ScrubTarget> scrubTargets() {
@@ -211,6 +215,8 @@ public final class BrokerComponent {
         sites.unregister();
         backups.unregister();
         quarantines.unregister();
+        quarantineAlarm.unregister();
+        quarantine.close();
         synchronized (this) {
             isClosed = true;
             publishHealth();

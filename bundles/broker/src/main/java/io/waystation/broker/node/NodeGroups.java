@@ -73,6 +73,9 @@ final class NodeGroups implements AutoCloseable {
     /** The groups whose move to another port is scheduled. Confined to the executor. */
     private final Set<GroupName> moving = new HashSet<>();
 
+    /** The groups whose leftover store has been looked for. Confined to the executor. */
+    private final Set<GroupName> abandoned = new HashSet<>();
+
     /** Why replicas that should run here could not be opened. */
     private final Map<GroupName, String> failures = new ConcurrentSkipListMap<>();
 
@@ -114,6 +117,11 @@ final class NodeGroups implements AutoCloseable {
         lookWhetherReady();
         node.controllers().watch(placement -> executor.execute(() -> placed(placement)));
         executor.execute(this::followTopology);
+    }
+
+    /** Returns the directory that contains the stores of all groups. */
+    Path directory() {
+        return settings.folder();
     }
 
     /** By name; changes while it is read show or do not. */
@@ -249,6 +257,7 @@ final class NodeGroups implements AutoCloseable {
         if (failures.keySet().removeIf(layout::excludesThisNode)) {
             healthListener.run();
         }
+        retainAbandoned(layout);
         for (HostedGroup hosted : all()) {
             BrokerOptions options = hosted.options();
             GroupName group = options.group();
@@ -292,6 +301,23 @@ final class NodeGroups implements AutoCloseable {
         }
         healthListener.run();
         lookWhetherReady();
+    }
+
+    /** Finds the stores of replicas that were removed while they were not open. */
+    private void retainAbandoned(GroupLayout layout) {
+        for (GroupName group : layout.deletedGroups()) {
+            if (!groups.containsKey(group) && abandoned.add(group)) {
+                retain(group, GROUP_DELETED);
+            }
+        }
+        for (GroupName group : layout.groups()) {
+            if (groups.containsKey(group) || !layout.excludesThisNode(group)) {
+                abandoned.remove(group);
+            } else if (abandoned.add(group)
+                    && placements.members(group).filter(all -> !all.contains(self)).isPresent()) {
+                retain(group, REPLICA_REMOVED);
+            }
+        }
     }
 
     private void retain(GroupName group, String detail) {

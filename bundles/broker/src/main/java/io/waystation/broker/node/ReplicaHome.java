@@ -54,8 +54,9 @@ final class ReplicaHome implements AutoCloseable {
         this.folder = new ReplicaFolder(options.folder(), options.replicas().forcesToDevice());
         this.quarantine =
                 new QuarantineFolder(
-                        options.folder().resolve(QuarantineFolder.NAME),
-                        options.replicas().quarantineBytesMax());
+                                options.folder().resolve(QuarantineFolder.NAME),
+                                options.replicas().quarantineBytesMax())
+                        .reportingTo(engine.alarms());
         this.channel = node.transport().open("group/" + options.group(), new ToEngine(engine));
         this.copies =
                 new StoreCopies(
@@ -63,7 +64,8 @@ final class ReplicaHome implements AutoCloseable {
                         options.folder(),
                         store,
                         node.transport(),
-                        node.environment());
+                        node.environment(),
+                        engine.alarms());
         this.rebuilds = new Rebuilds(engine, copies);
         this.verifier =
                 new ReplicaVerifier(

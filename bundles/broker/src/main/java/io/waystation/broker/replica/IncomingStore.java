@@ -5,6 +5,7 @@ import io.waystation.broker.replica.RetainedStore.Cause;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  */
 final class IncomingStore {
     private static final String NAME = "incoming";
+    private static final String DISK = "disk";
     private static final Set<String> KEPT = Set.of(NAME, QuarantineFolder.NAME);
 
     /** Beyond what the copy takes, for the journal of the new store. */
@@ -53,6 +55,7 @@ final class IncomingStore {
     private final Path unchecked;
 
     private final Runnable beforeChange;
+    private ReplicaAlarms alarms = ReplicaAlarms.NONE;
 
     /**
      * @param folder of the replica's store
@@ -76,6 +79,12 @@ final class IncomingStore {
         unchecked = incoming.resolve("unchecked");
     }
 
+    /** Sets where the lack of room is reported. */
+    IncomingStore reportingTo(ReplicaAlarms replicaAlarms) {
+        alarms = replicaAlarms;
+        return this;
+    }
+
     /**
      * Makes the files of a copy, all of them without bytes.
      *
@@ -86,13 +95,17 @@ final class IncomingStore {
         long bytes = files.stream().mapToLong(StoreFile::length).sum();
         long room = Files.getFileStore(folder).getUsableSpace() - ROOM_LEFT_BYTES;
         if (bytes > room) {
-            throw new IOException(
+            String problem =
                     "the snapshot needs "
                             + bytes
                             + " bytes in addition to the current store, but only "
                             + Math.max(0, room)
-                            + " are free: free some disk space");
+                            + " are free: free some disk space, for example with 'waystation"
+                            + " quarantine remove'";
+            QuarantineFolder.raiseFull(alarms, DISK, "The replica cannot be rebuilt: " + problem);
+            throw new IOException(problem);
         }
+        alarms.clear(QuarantineFolder.FULL_ALARM, DISK);
         for (StoreFile file : files) {
             Path path = path(file);
             Path parent = path.getParent();

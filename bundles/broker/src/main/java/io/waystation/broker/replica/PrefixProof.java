@@ -1,11 +1,14 @@
 package io.waystation.broker.replica;
 
+import io.waystation.broker.group.lineage.StoreLineage;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.Lineage;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,24 +21,35 @@ final class PrefixProof {
      *
      * @param lastIndex the old log's last frame that is not in a quarantined tail
      */
-    static boolean holds(MessageLog old, long lastIndex, MessageLog replacement) {
-        LogFrame last = lastRecord(old, lastIndex);
-        if (last == null) {
-            // Once retention has run, the state can hold messages that the log no longer has.
-            return old.bounds().startPosition() == 0
-                    || expired(old.bounds().startPosition(), old.bounds().lastTerm(), replacement);
+    static boolean holds(GroupStore old, long lastIndex, GroupStore replacement) {
+        LogFrame last = lastRecord(old.log(), lastIndex);
+        // Once retention has run, the state can hold messages that the log no longer has.
+        long end = old.log().bounds().startPosition();
+        if (last != null) {
+            BatchRecord record = BatchRecord.of(last.payload());
+            long index = replacement.log().indexOf(record.position());
+            LogFrame same = index < 0 ? null : replacement.log().read(index);
+            if (same != null) {
+                return same.payload().equals(last.payload());
+            }
+            end = record.endPosition();
         }
-        BatchRecord record = BatchRecord.of(last.payload());
-        long index = replacement.indexOf(record.position());
-        LogFrame same = index < 0 ? null : replacement.read(index);
-        return same == null
-                ? expired(record.endPosition(), last.term(), replacement)
-                : same.payload().equals(last.payload());
+        if (end == 0) {
+            return true;
+        }
+        Lineage.Comparison comparison =
+                StoreLineage.appended(old).compare(StoreLineage.appended(replacement));
+        if (comparison.relation() != Lineage.Relation.UNKNOWN) {
+            return end <= comparison.commonPosition();
+        }
+        Term term = last == null ? old.log().bounds().lastTerm() : last.term();
+        return expired(end, term, replacement.log());
     }
 
     /**
-     * Whether retention has deleted the replacement's records up to the old log's end. Only an
-     * unclean election or a restore takes committed records back, and both show in the term.
+     * For logs without a lineage: whether retention has deleted the replacement's records up to the
+     * old log's end. Only an unclean election or a restore takes committed records back, and both
+     * show in the term.
      */
     private static boolean expired(long endPosition, Term term, MessageLog replacement) {
         LogBounds bounds = replacement.bounds();
@@ -47,7 +61,7 @@ final class PrefixProof {
                 && next.number() >= term.number();
     }
 
-    private static @Nullable LogFrame lastRecord(MessageLog log, long lastIndex) {
+    static @Nullable LogFrame lastRecord(MessageLog log, long lastIndex) {
         for (long index = lastIndex; index >= log.bounds().firstIndex(); index--) {
             LogFrame frame = log.read(index);
             if (frame != null && frame.kind() == FrameKind.RECORD) {

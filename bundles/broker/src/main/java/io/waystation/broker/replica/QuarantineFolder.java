@@ -3,9 +3,10 @@ package io.waystation.broker.replica;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.log.FrameKind;
-import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.replication.Quarantine;
@@ -31,11 +32,18 @@ public final class QuarantineFolder implements Quarantine {
     /** Of the folder, in that of the replica's data. */
     public static final String NAME = "quarantine";
 
+    /** The kind of the alarm of a replica that waits for room to keep its data. */
+    public static final String FULL_ALARM = "QUARANTINE_FULL";
+
+    /** A waiting replica retries more often, so the alarm ends only when it no longer waits. */
+    private static final long FULL_ALARM_MS = 60_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(QuarantineFolder.class);
 
     private final Path folder;
     private final long bytesMax;
     private @Nullable String refusedName;
+    private volatile ReplicaAlarms alarms = ReplicaAlarms.NONE;
 
     /**
      * @param folder made when it is first needed
@@ -44,6 +52,12 @@ public final class QuarantineFolder implements Quarantine {
     public QuarantineFolder(Path folder, long bytesMax) {
         this.folder = folder;
         this.bytesMax = bytesMax;
+    }
+
+    /** Sets where the lack of room is reported. */
+    public QuarantineFolder reportingTo(ReplicaAlarms replicaAlarms) {
+        alarms = replicaAlarms;
+        return this;
     }
 
     @Override
@@ -59,20 +73,21 @@ public final class QuarantineFolder implements Quarantine {
     private void keep(Term term, Iterable<LogFrame> tail, Iterable<LogFrame> context) {
         LogFrame first = null;
         LogFrame last = null;
-        int records = 0;
+        LogFrame lastRecord = null;
         long bytes = QuarantinedTail.HEADER_LENGTH;
         for (LogFrame frame : tail) {
             first = first == null ? frame : first;
             last = frame;
-            records += frame.kind() == FrameKind.RECORD ? 1 : 0;
+            lastRecord = frame.kind() == FrameKind.RECORD ? frame : lastRecord;
             bytes += QuarantinedTail.length(frame);
         }
-        if (first == null || last == null || records == 0) {
+        if (first == null || last == null || lastRecord == null) {
             return;
         }
-        // Frames of one index and term are the same everywhere, and so is all before them.
-        String name =
-                first.index() + "-" + last.index() + "-" + last.term() + QuarantinedTail.SUFFIX;
+        if (firstKept(folder, last, lastRecord) <= first.index()) {
+            return;
+        }
+        String name = unusedName(first.index() + "-" + last.index() + "-" + last.term());
         try {
             keep(
                     name,
@@ -85,6 +100,14 @@ public final class QuarantineFolder implements Quarantine {
         }
     }
 
+    private String unusedName(String base) {
+        String name = base + QuarantinedTail.SUFFIX;
+        for (int number = 2; Files.exists(folder.resolve(name)); number++) {
+            name = base + "-" + number + QuarantinedTail.SUFFIX;
+        }
+        return name;
+    }
+
     private void keep(
             String name,
             long tailBytes,
@@ -93,9 +116,6 @@ public final class QuarantineFolder implements Quarantine {
             Iterable<LogFrame> context)
             throws IOException {
         Path path = folder.resolve(name);
-        if (isKept(name)) {
-            return;
-        }
         Files.createDirectories(folder);
         long bytes = tailBytes;
         long contextFrames = 0;
@@ -126,6 +146,7 @@ public final class QuarantineFolder implements Quarantine {
                     file -> QuarantinedTail.write(file, head, context));
         }
         DurableFiles.replace(path, file -> QuarantinedTail.write(file, header, tail));
+        alarms.clear(FULL_ALARM, NAME);
         LOG.warn(
                 "Truncating {} frames that the master of term {} does not have; they are"
                         + " quarantined in {}",
@@ -134,27 +155,30 @@ public final class QuarantineFolder implements Quarantine {
                 path);
     }
 
-    /** Whether a tail is there that ends in the same frame and begins no later. */
-    private boolean isKept(String name) throws IOException {
-        String end = name.substring(name.indexOf('-'));
-        for (Path file : files()) {
-            String other = file.getFileName().toString();
-            if (other.endsWith(end) && first(other) <= first(name)) {
-                return true;
-            }
-        }
-        return false;
+    /**
+     * Returns the first index of the longest tail in a directory that ends with a log's frames, or
+     * {@code Long.MAX_VALUE}. After a restore or a rollback, index and term can repeat with other
+     * content, so the last records are compared too.
+     */
+    private static long firstKept(Path folder, LogFrame last, LogFrame lastRecord) {
+        String end = "-" + last.index() + "-" + last.term();
+        return RetainedStores.children(folder).stream()
+                .filter(file -> file.toString().endsWith(QuarantinedTail.SUFFIX))
+                .filter(file -> String.valueOf(file.getFileName()).contains(end))
+                .filter(file -> lastRecord.equals(QuarantinedTail.lastRecord(file)))
+                .mapToLong(file -> first(String.valueOf(file.getFileName())))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Returns the last frame of a log that is not in one of the tails in a directory. */
-    static long lastIndexOutside(Path folder, LogBounds log) {
-        String end = "-" + log.lastIndex() + "-" + log.lastTerm() + QuarantinedTail.SUFFIX;
-        return RetainedStores.children(folder).stream()
-                .map(file -> String.valueOf(file.getFileName()))
-                .filter(name -> name.endsWith(end))
-                .mapToLong(name -> first(name) - 1)
-                .min()
-                .orElse(log.lastIndex());
+    static long lastIndexOutside(Path folder, MessageLog log) {
+        long lastIndex = log.bounds().lastIndex();
+        LogFrame last = log.read(lastIndex);
+        LogFrame lastRecord = PrefixProof.lastRecord(log, lastIndex);
+        return last == null || lastRecord == null
+                ? lastIndex
+                : Math.min(lastIndex, firstKept(folder, last, lastRecord) - 1);
     }
 
     private static long first(String name) {
@@ -171,7 +195,17 @@ public final class QuarantineFolder implements Quarantine {
                             + " quarantined messages, or raise broker.quarantine.bytesMax",
                     message);
         }
+        raiseFull(
+                alarms,
+                NAME,
+                message
+                        + ". The replica waits until you free space with 'waystation quarantine"
+                        + " remove', or raise broker.quarantine.bytesMax");
         return new WaystationException(Category.RETRY, message);
+    }
+
+    static void raiseFull(ReplicaAlarms alarms, String subject, String message) {
+        alarms.raise(new ReplicaAlarm(FULL_ALARM, subject, 0, message), FULL_ALARM_MS);
     }
 
     /** What is kept, by name. */
@@ -182,36 +216,6 @@ public final class QuarantineFolder implements Quarantine {
                 tails.add(QuarantinedTail.read(file));
             }
             return tails;
-        } catch (IOException e) {
-            throw new WaystationException(Category.ERROR, "Cannot read " + folder + ": " + e, e);
-        }
-    }
-
-    /** Whether something is kept under a {@linkplain QuarantinedTail#name name}. */
-    public boolean has(String name) {
-        return file(name) != null;
-    }
-
-    /** What is kept under a {@linkplain QuarantinedTail#name name}; null when there is nothing. */
-    public @Nullable QuarantinedTail find(String name) {
-        Path file = file(name);
-        try {
-            return file == null ? null : QuarantinedTail.read(file);
-        } catch (IOException e) {
-            throw new WaystationException(Category.ERROR, "Cannot read " + file + ": " + e, e);
-        }
-    }
-
-    private @Nullable Path file(String name) {
-        try {
-            return files().stream()
-                    .filter(
-                            file ->
-                                    file.getFileName()
-                                            .toString()
-                                            .equals(name + QuarantinedTail.SUFFIX))
-                    .findFirst()
-                    .orElse(null);
         } catch (IOException e) {
             throw new WaystationException(Category.ERROR, "Cannot read " + folder + ": " + e, e);
         }

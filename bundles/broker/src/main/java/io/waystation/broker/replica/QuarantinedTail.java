@@ -6,6 +6,8 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,6 +15,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
@@ -54,12 +57,6 @@ public record QuarantinedTail(
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
     private static final Set<Integer> MESSAGES =
             Set.of(EntryKind.MESSAGE, EntryKind.TIMER, EntryKind.HALF, EntryKind.JMS_PAYLOAD);
-
-    /** Of all that one replica keeps. */
-    public String name() {
-        String fileName = file.getFileName().toString();
-        return fileName.substring(0, fileName.length() - SUFFIX.length());
-    }
 
     record Header(Term term, long frames) {}
 
@@ -120,6 +117,25 @@ public record QuarantinedTail(
     public void forEach(Predicate<LogFrame> frames) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             read(file, channel, frames);
+        }
+    }
+
+    /** Returns the last frame with a record in a file; null if the file is damaged. */
+    static @Nullable LogFrame lastRecord(Path path) {
+        AtomicReference<@Nullable LogFrame> last = new AtomicReference<>();
+        try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
+            read(
+                    path,
+                    file,
+                    frame -> {
+                        if (frame.kind() == FrameKind.RECORD) {
+                            last.set(frame);
+                        }
+                        return true;
+                    });
+            return last.get();
+        } catch (IOException damaged) {
+            return null;
         }
     }
 

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -114,7 +115,7 @@ public final class RetainedStores {
             if (retained.matches()) {
                 Cause cause = Cause.valueOf(retained.group(2).toUpperCase(Locale.ROOT));
                 found.add(describe(name, retained.group(1), cause, directory));
-            } else if (seed.matches()) {
+            } else if (seed.matches() && !isSwapping(directory)) {
                 for (Path part : children(directory)) {
                     String partName = String.valueOf(part.getFileName());
                     if (partName.startsWith(REPLACED_BY_SEED)) {
@@ -125,6 +126,15 @@ public final class RetainedStores {
             }
         }
         return found;
+    }
+
+    /** While a seed is installed, the old store passes through that directory. */
+    private static boolean isSwapping(Path seedDirectory) {
+        try {
+            return Files.readString(seedDirectory.resolve("seed")).contains("RETIRED");
+        } catch (IOException noSeeding) {
+            return false;
+        }
     }
 
     private static RetainedStore describe(String id, String group, Cause cause, Path directory) {
@@ -161,6 +171,24 @@ public final class RetainedStores {
             throw new WaystationException(
                     Category.ERROR, "Cannot delete " + store.directory() + ": " + e, e);
         }
+    }
+
+    /** Records the time of a store that has no reason file, before opening it changes the time. */
+    void pinTime(RetainedStore store) {
+        Path file = store.directory().resolve(DETAIL);
+        try {
+            if (!Files.exists(file)) {
+                Files.createFile(file);
+                Files.setLastModifiedTime(file, FileTime.fromMillis(store.retainedAtMs()));
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot record when {} was retained: {}", store.directory(), e.toString());
+        }
+    }
+
+    /** Returns whether a directory name is that of a store in use. */
+    static boolean isGroup(String name) {
+        return name.matches(GROUP);
     }
 
     /** Deletes the directory of a removed store once it holds no tail either. */

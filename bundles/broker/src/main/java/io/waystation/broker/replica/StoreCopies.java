@@ -7,6 +7,7 @@ import io.waystation.broker.replica.CopyMessage.Refusal;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.store.GroupStore;
@@ -56,10 +57,11 @@ public final class StoreCopies implements AutoCloseable {
             Path folder,
             GroupStore store,
             NodeTransport transport,
-            NodeEnvironment environment) {
+            NodeEnvironment environment,
+            ReplicaAlarms alarms) {
         this.group = group;
         this.environment = environment;
-        this.incoming = new IncomingStore(folder);
+        this.incoming = new IncomingStore(folder).reportingTo(alarms);
         executor = environment.executor("group-" + group + "-copies", TASKS_MAX);
         tryFromNs = environment.clock().monotonicNs();
         server =
@@ -86,8 +88,8 @@ public final class StoreCopies implements AutoCloseable {
                 GroupStore copy = stores.open(group, folder)) {
             long lastIndex =
                     QuarantineFolder.lastIndexOutside(
-                            folder.resolve(QuarantineFolder.NAME), old.log().bounds());
-            return PrefixProof.holds(old.log(), lastIndex, copy.log());
+                            folder.resolve(QuarantineFolder.NAME), old.log());
+            return PrefixProof.holds(old, lastIndex, copy);
         } catch (WaystationException e) {
             LOG.warn(
                     "Group {}: cannot compare the replaced store with the new one: {}",

@@ -51,10 +51,25 @@ public final class TailRecords implements LongFunction<@Nullable BatchRecord> {
      */
     public static void readJms(QuarantinedTail tail, Predicate<JmsFields> envelopes)
             throws IOException {
-        TailMessages messages = new TailMessages(new TailRecords(tail));
+        readJms(tail::forEach, new TailRecords(tail), envelopes);
+    }
+
+    /** Hands frames to a visitor in order, until it returns false. */
+    @FunctionalInterface
+    interface Frames {
+        void forEach(Predicate<LogFrame> visitor) throws IOException;
+    }
+
+    /** Reads the JMS messages of any frames, given the lookup of their records by position. */
+    static void readJms(
+            Frames frames,
+            LongFunction<@Nullable BatchRecord> records,
+            Predicate<JmsFields> envelopes)
+            throws IOException {
+        TailMessages messages = new TailMessages(records);
         boolean[] wantsMore = {true};
         try {
-            tail.forEach(
+            frames.forEach(
                     frame -> {
                         wantsMore[0] =
                                 frame.kind() != FrameKind.RECORD

@@ -64,6 +64,7 @@ final class RecordMessagesTest {
                         "SENT now",
                         "SENT and now",
                         "DELAYED later",
+                        "HALF open",
                         "SENT before a recall",
                         "DELIVERED committed"),
                 republishable(0));

@@ -1,13 +1,15 @@
 package io.waystation.broker.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.group.alarm.GroupAlarms;
+import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
@@ -52,8 +54,6 @@ class QuarantineFolderTest {
         kept.forEach(read::add);
         assertEquals(tail, read);
         assertEquals(OLD, kept.lastTerm());
-        assertEquals(kept, quarantine.find(kept.name()));
-        assertNull(quarantine.find("7-9"));
     }
 
     @Test
@@ -80,6 +80,16 @@ class QuarantineFolderTest {
     }
 
     @Test
+    void keepsBothTailsIfARestoreRepeatsIndexAndTerm() {
+        LogFrame other = new LogFrame(8, OLD, FrameKind.RECORD, record(9).payload());
+        for (int i = 0; i < 2; i++) {
+            quarantine.keep(NEW, List.of(record(8)));
+            quarantine.keep(NEW, List.of(other));
+        }
+        assertEquals(2, quarantine.list().size());
+    }
+
+    @Test
     void keepsNoTailWithoutRecords() {
         quarantine.keep(NEW, List.of(start(7), start(8)));
         assertEquals(List.of(), quarantine.list());
@@ -87,7 +97,9 @@ class QuarantineFolderTest {
 
     @Test
     void refusesWhatItHasNoRoomFor() throws IOException {
-        QuarantineFolder small = new QuarantineFolder(folder, 300);
+        GroupAlarms alarms =
+                new GroupAlarms(new GroupName("g"), new ThreadEnvironment((_, _) -> {}).clock());
+        QuarantineFolder small = new QuarantineFolder(folder, 300).reportingTo(alarms);
         small.keep(NEW, List.of(record(8)));
         WaystationException refused =
                 assertThrows(
@@ -95,9 +107,11 @@ class QuarantineFolderTest {
                         () -> small.keep(NEW, List.of(record(18), record(19))));
         assertEquals(Category.RETRY, refused.category());
         assertEquals(1, small.list().size());
+        assertEquals("QUARANTINE_FULL", alarms.list().getFirst().kind());
         Files.delete(small.list().getFirst().file());
         small.keep(NEW, List.of(record(18)));
         assertEquals(18, small.list().getFirst().firstIndex());
+        assertEquals(List.of(), alarms.list());
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.drill.api.ApiClient;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -71,7 +72,7 @@ public final class SiteControl implements AutoCloseable {
     public void visitQuarantine(String site, BiConsumer<String, JsonNode> visitor) {
         for (String node : nodes(site)) {
             try (ApiClient api = cluster.node(node).api(cluster.plan())) {
-                for (JsonNode tail : api.get("/quarantine")) {
+                for (JsonNode tail : quarantineOf(api, node)) {
                     String path =
                             "/quarantine/"
                                     + ApiClient.encoded(tail.path("id").asText())
@@ -95,14 +96,25 @@ public final class SiteControl implements AutoCloseable {
         Map<String, Long> sizes = new TreeMap<>();
         for (String node : nodes(site)) {
             try (ApiClient api = cluster.node(node).api(cluster.plan())) {
-                for (JsonNode tail : api.get("/quarantine")) {
-                    sizes.put(
-                            node + "/" + tail.required("id").asText(),
-                            tail.required("bytes").asLong());
+                for (JsonNode tail : quarantineOf(api, node)) {
+                    // A retained store also holds what was mirrored.
+                    if (tail.path("cause").asText("truncated").equals("truncated")) {
+                        sizes.put(
+                                node + "/" + tail.required("id").asText(),
+                                tail.required("bytes").asLong());
+                    }
                 }
             }
         }
         return sizes;
+    }
+
+    /** Every node lists the entries of all nodes; one of an earlier release only its own. */
+    private static List<JsonNode> quarantineOf(ApiClient api, String node) {
+        List<JsonNode> own = new ArrayList<>();
+        api.get("/quarantine").forEach(own::add);
+        own.removeIf(entry -> !entry.path("node").asText(node).equals(node));
+        return own;
     }
 
     private ApiClient api(String site) {

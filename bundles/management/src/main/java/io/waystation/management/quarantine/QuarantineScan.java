@@ -14,7 +14,13 @@ abstract class QuarantineScan implements Predicate<KeptMessage> {
      * @param from number of the first message that is taken
      */
     QuarantineScan(long from) {
-        this.from = from;
+        this.from = Math.max(0, from);
+        this.number = this.from;
+    }
+
+    /** Returns the number of the message that the scan must be given first. */
+    final long first() {
+        return from;
     }
 
     /** Asked before each message; not before the first. */
@@ -28,9 +34,7 @@ abstract class QuarantineScan implements Predicate<KeptMessage> {
         if (isCut) {
             return false;
         }
-        if (number >= from) {
-            take(number, message);
-        }
+        take(number, message);
         number++;
         return true;
     }

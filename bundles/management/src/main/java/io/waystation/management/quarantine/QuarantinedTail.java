@@ -6,17 +6,20 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a replica of this node had to cut off its log when another had become master.
+ * An entry of the quarantine: a truncated log tail, or a store that was replaced or removed.
  *
- * @param id names it on this node
+ * @param id names it in requests to the node that listed it
  * @param keptAt when it was cut, ISO 8601
  * @param term of the master that wrote it
  * @param cutByTerm of the master for which it was cut
  * @param firstIndex of the log's frames in it
  * @param lastIndex of the log's frames in it
- * @param messages in it, delayed ones and those of transactions among them
+ * @param messages in it, delayed ones and those of transactions among them; -1 if unknown
  * @param topics of these, by name
- * @param bytes of its file
+ * @param bytes of its files
+ * @param node that holds it
+ * @param cause {@code truncated} for a tail; otherwise what took the store out of use
+ * @param detail the reason, and why messages cannot be read; may be empty
  */
 public record QuarantinedTail(
         String id,
@@ -28,9 +31,12 @@ public record QuarantinedTail(
         long lastIndex,
         long messages,
         List<String> topics,
-        long bytes) {
+        long bytes,
+        String node,
+        String cause,
+        String detail) {
 
-    static QuarantinedTail of(KeptTail kept) {
+    static QuarantinedTail of(KeptTail kept, String node) {
         return new QuarantinedTail(
                 kept.id(),
                 kept.group().value(),
@@ -41,6 +47,26 @@ public record QuarantinedTail(
                 kept.lastIndex(),
                 kept.messages(),
                 kept.topics(),
-                kept.bytes());
+                kept.bytes(),
+                node,
+                kept.cause(),
+                kept.detail());
+    }
+
+    QuarantinedTail withId(String newId) {
+        return new QuarantinedTail(
+                newId,
+                group,
+                keptAt,
+                term,
+                cutByTerm,
+                firstIndex,
+                lastIndex,
+                messages,
+                topics,
+                bytes,
+                node,
+                cause,
+                detail);
     }
 }

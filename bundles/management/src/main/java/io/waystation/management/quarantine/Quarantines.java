@@ -6,25 +6,25 @@ import io.waystation.management.Change;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
-import io.waystation.management.connect.Cluster;
-import io.waystation.management.state.LocalBroker;
-import io.waystation.spi.WaystationException;
-import io.waystation.spi.replication.GroupQuarantines;
-import io.waystation.spi.replication.KeptMessage;
+import io.waystation.management.connect.Requests;
+import io.waystation.management.quarantine.QuarantineAgent.Page;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.spi.replication.KeptTail;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * What the replicas of this node had to cut off their logs, for one operator. Messages are named by
- * their number in the tail, and dealt with some at a time: each call says where the next begins.
- * Any thread.
+ * The quarantines of all nodes, for one operator: truncated tails and replaced stores. An entry is
+ * named {@code ID@NODE}, or just {@code ID} on its own node. Its messages are numbered and handled
+ * in pages: each call returns where the next begins. Thread-safe.
  */
 public final class Quarantines {
 
@@ -34,26 +34,82 @@ public final class Quarantines {
             Action.of("REPUBLISH_QUARANTINE", Role.OPERATOR).previewedBy(Role.VIEWER);
     public static final Action REMOVE_QUARANTINE = Action.of("REMOVE_QUARANTINE", Role.OPERATOR);
 
-    private static final int EXPORTED_BYTES_MAX = 4 << 20;
+    private static final char AT_NODE = '@';
 
     private final ActionContext context;
-    private final Cluster cluster;
-    private final LocalBroker broker;
+    private final QuarantineAgent local;
+    private final NodeCalls calls;
+    private final Supplier<Set<String>> nodes;
 
-    public Quarantines(ActionContext context, Cluster cluster, LocalBroker broker) {
+    /**
+     * The entries of all nodes that responded, those of this node first.
+     *
+     * @param missingNodes the nodes whose quarantine is unknown, each followed by the reason
+     */
+    public record Overview(List<QuarantinedTail> entries, List<String> missingNodes) {}
+
+    /**
+     * @param nodes the ids of the cluster's nodes
+     */
+    public Quarantines(
+            ActionContext context,
+            QuarantineAgent local,
+            NodeCalls calls,
+            Supplier<Set<String>> nodes) {
         this.context = context;
-        this.cluster = cluster;
-        this.broker = broker;
+        this.local = local;
+        this.calls = calls;
+        this.nodes = nodes;
     }
 
     @Endpoint(
             route = "GET /quarantine",
             action = "SEE_QUARANTINE",
-            summary = "Lists the log tails that this node has quarantined")
+            summary = "Lists the quarantined log tails and stores of all nodes that respond")
     public List<QuarantinedTail> list() {
+        return overview().entries;
+    }
+
+    @Endpoint(
+            route = "GET /quarantine-overview",
+            action = "SEE_QUARANTINE",
+            summary = "Returns the quarantine entries, and the nodes whose quarantine is unknown")
+    public Overview overview() {
         return context.read(
                 SEE_QUARANTINE,
-                () -> ask(service -> service.list().stream().map(QuarantinedTail::of).toList()));
+                () -> {
+                    List<String> all =
+                            Stream.concat(Stream.of(local.node()), nodes.get().stream().sorted())
+                                    .distinct()
+                                    .toList();
+                    List<QuarantinedTail> entries = new ArrayList<>();
+                    List<String> missing = new ArrayList<>();
+                    for (Overview part : Requests.map(all, this::overviewOf)) {
+                        entries.addAll(part.entries);
+                        missing.addAll(part.missingNodes);
+                    }
+                    return new Overview(entries, missing);
+                });
+    }
+
+    private Overview overviewOf(String node) {
+        boolean isLocal = node.equals(local.node());
+        try {
+            List<QuarantinedTail> entries =
+                    (isLocal ? local.list() : calls.call(node, QuarantineAgent.LIST, "")).entries();
+            // Nodes number their stores independently, so a bare id could hit the wrong one.
+            return new Overview(
+                    entries.stream()
+                            .map(
+                                    entry ->
+                                            isLocal && entry.cause().equals(KeptTail.TRUNCATED)
+                                                    ? entry
+                                                    : entry.withId(entry.id() + AT_NODE + node))
+                            .toList(),
+                    List.of());
+        } catch (ManagementException e) {
+            return new Overview(List.of(), List.of(node + ": " + e.getMessage()));
+        }
     }
 
     /**
@@ -67,33 +123,22 @@ public final class Quarantines {
             action = "EXPORT_QUARANTINE",
             summary = "Returns a page of messages; continue from 'next' until it is -1")
     public QuarantinedMessages messages(String id, long from) {
-        return context.apply(EXPORT_QUARANTINE, change(id, from), () -> read(id, from));
-    }
-
-    private QuarantinedMessages read(String id, long from) {
-        List<QuarantinedMessage> messages = new ArrayList<>();
-        QuarantineScan reading =
-                new QuarantineScan(from) {
-                    private long bytes;
-
-                    @Override
-                    boolean isEnough() {
-                        return bytes >= EXPORTED_BYTES_MAX;
-                    }
-
-                    @Override
-                    void take(long number, KeptMessage message) {
-                        bytes += message.message().remaining();
-                        messages.add(QuarantinedMessage.of(number, message));
-                    }
-                };
-        return new QuarantinedMessages(walk(id, reading), messages);
+        return context.apply(
+                EXPORT_QUARANTINE,
+                change(id, from),
+                () ->
+                        onNode(
+                                id,
+                                QuarantineAgent.READ,
+                                local::read,
+                                bare -> new Page(bare, from, false)));
     }
 
     /**
      * Has messages of a tail stored again by the master that their broker group has now, as new
-     * messages: those that were sent or committed, and are due. One that is stored already, by the
-     * id that its sender gave it, is not stored again.
+     * messages: those that were sent or committed and are due, retries, dead letters and the half
+     * messages of open transactions. One that is stored already, by the id that its sender gave it,
+     * is not stored again.
      *
      * @param from number of the first
      * @param preview only say what would be done
@@ -107,10 +152,16 @@ public final class Quarantines {
             lenient = true)
     public Republished republish(
             String id, @Default("0") long from, @Default("false") boolean preview) {
+        Supplier<Republished> work =
+                () ->
+                        onNode(
+                                id,
+                                QuarantineAgent.REPUBLISH,
+                                local::republish,
+                                bare -> new Page(bare, from, preview));
         return preview
-                ? context.preview(REPUBLISH_QUARANTINE, () -> sendAgain(id, from, true))
-                : context.apply(
-                        REPUBLISH_QUARANTINE, change(id, from), () -> sendAgain(id, from, false));
+                ? context.preview(REPUBLISH_QUARANTINE, work)
+                : context.apply(REPUBLISH_QUARANTINE, change(id, from), work);
     }
 
     /**
@@ -136,37 +187,16 @@ public final class Quarantines {
     public Republished republishJms(
             String id, @Default("0") long from, @Default("false") boolean preview) {
         Supplier<Republished> work =
-                () -> {
-                    JmsRepublishing republishing =
-                            new JmsRepublishing(cluster.admin(), from, preview);
-                    if (!ask(service -> service.readJms(id, republishing))) {
-                        throw unknown(id);
-                    }
-                    return republishing.page();
-                };
+                () ->
+                        onNode(
+                                id,
+                                QuarantineAgent.REPUBLISH_JMS,
+                                local::republishJms,
+                                bare -> new Page(bare, from, preview));
         return preview
                 ? context.preview(REPUBLISH_QUARANTINE, work)
                 : context.apply(
                         REPUBLISH_QUARANTINE, new Change(id, "", "from JMS message " + from), work);
-    }
-
-    private Republished sendAgain(String id, long from, boolean preview) {
-        String group = group(id);
-        Republishing republishing =
-                new Republishing(new Republishing.From(id, group, from), cluster.admin(), preview);
-        long next = walk(id, republishing);
-        List<Republished.Count> counts = new ArrayList<>(republishing.counts());
-        AtomicLong jms = new AtomicLong();
-        if (next < 0
-                && ask(service -> service.readJms(id, _ -> jms.incrementAndGet() > 0))
-                && jms.get() > 0) {
-            counts.add(new Republished.Count("JMS", Republished.Result.JMS, jms.get()));
-        }
-        return new Republished(next, counts);
-    }
-
-    private String group(String id) {
-        return ask(service -> service.group(id)).orElseThrow(() -> unknown(id)).value();
     }
 
     /**
@@ -177,40 +207,25 @@ public final class Quarantines {
     @Endpoint(
             route = "DELETE /quarantine/{name}",
             action = "REMOVE_QUARANTINE",
-            summary = "Deletes a quarantined tail permanently",
+            summary = "Deletes a quarantined tail or store permanently",
             lenient = true)
     public void remove(String id) {
         context.change(
                 REMOVE_QUARANTINE,
                 new Change(id, "", ""),
-                () -> {
-                    if (!ask(service -> service.remove(id))) {
-                        throw unknown(id);
-                    }
-                });
+                () -> onNode(id, QuarantineAgent.REMOVE, local::remove, bare -> bare));
     }
 
     private static Change change(String id, long from) {
         return new Change(id, "", "from message " + from);
     }
 
-    private long walk(String id, QuarantineScan walk) {
-        if (!ask(service -> service.read(id, walk))) {
-            throw unknown(id);
-        }
-        return walk.next();
-    }
-
-    private <T> T ask(Function<GroupQuarantines, T> question) {
-        try {
-            return question.apply(broker.service(GroupQuarantines.class));
-        } catch (WaystationException e) {
-            throw new ManagementException(Reason.FAILED, String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private static ManagementException unknown(String id) {
-        return new ManagementException(
-                Reason.NOT_FOUND, "This node has no quarantined tail with the id " + id);
+    /** Runs a request on the node that an id names. A local one has no limit on its size. */
+    private <Q, R> R onNode(
+            String id, NodeCall<Q, R> call, Function<Q, R> handler, Function<String, Q> request) {
+        int at = id.indexOf(AT_NODE);
+        String node = at < 0 ? local.node() : id.substring(at + 1);
+        Q body = request.apply(at < 0 ? id : id.substring(0, at));
+        return node.equals(local.node()) ? handler.apply(body) : calls.call(node, call, body);
     }
 }

@@ -27,7 +27,9 @@ public record Republished(long next, List<Count> counts) {
         INCOMPLETE("left out: retention had deleted its beginning"),
         UNCOMMITTED("left out: its transaction was not committed"),
         NOT_DUE("left out: not due yet; repeat the command later"),
-        JMS("left out: republish with --jms");
+        JMS("left out: republish with --jms"),
+        PREPARED("stored as half message"),
+        TO_BE_PREPARED("to be stored as half message");
 
         private final String text;
 

@@ -6,6 +6,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.quarantine.Republished.Result;
 import io.waystation.spi.replication.KeptMessage;
+import io.waystation.spi.replication.KeptMessage.Kind;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.message.MessageProperties;
@@ -16,11 +17,14 @@ import io.waystation.wire.message.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Has messages of a tail stored again, each with the id that its sender gave it: by that one is
@@ -59,6 +63,9 @@ final class Republishing extends QuarantineScan {
     /** What a lookup may not find yet. */
     private final Set<String> sent = new HashSet<>();
 
+    /** The broker group for each topic. */
+    private final Map<String, String> targets = new HashMap<>();
+
     private int taken;
 
     /**
@@ -66,8 +73,9 @@ final class Republishing extends QuarantineScan {
      *
      * @param group that had them, and is to have them again
      * @param first number of the first
+     * @param isGroupGone whether the cluster has no such group, not even one that is down
      */
-    record From(String tail, String group, long first) {}
+    record From(String tail, String group, long first, BooleanSupplier isGroupGone) {}
 
     Republishing(From from, Admin admin, boolean isPreview) {
         super(from.first);
@@ -98,18 +106,17 @@ final class Republishing extends QuarantineScan {
         taken++;
         StoredMessage stored = new StoredMessage().wrap(message.message(), 0);
         Result obstacle = obstacle(message, stored.topic());
-        Result result = obstacle == null ? republish(number, stored) : obstacle;
+        Result result =
+                obstacle == null
+                        ? republish(number, stored, message.kind() == Kind.HALF)
+                        : obstacle;
         counts.computeIfAbsent(stored.topic(), topic -> new LinkedHashMap<>())
                 .merge(result, 1L, Long::sum);
     }
 
     private @Nullable Result obstacle(KeptMessage message, String topic) {
-        boolean isOurs =
-                Names.isSystemTopic(topic)
-                        || Names.isRetryTopic(topic)
-                        || Names.isDlqTopic(topic)
-                        || topic.equals(Names.TRACE_TOPIC);
-        if (isOurs) {
+        boolean isReturned = isRetryOrDeadLetter(topic);
+        if (!isReturned && (Names.isSystemTopic(topic) || topic.equals(Names.TRACE_TOPIC))) {
             return Result.OF_THE_SYSTEM;
         }
         if (message.dueMs() == KeptMessage.NEVER) {
@@ -119,6 +126,10 @@ final class Republishing extends QuarantineScan {
                 case DELIVERED, SENT -> Result.DELIVERED;
             };
         }
+        if (isReturned) {
+            // The broker creates these topics, and a retry may come early.
+            return null;
+        }
         if (message.dueMs() > nowMs) {
             // A waiting message is not found by its id, so a repeated command would duplicate it.
             return Result.NOT_DUE;
@@ -126,19 +137,23 @@ final class Republishing extends QuarantineScan {
         return topics.containsKey(topic) ? null : Result.WITHOUT_TOPIC;
     }
 
-    private Result republish(long number, StoredMessage stored) {
+    private static boolean isRetryOrDeadLetter(String topic) {
+        return Names.isRetryTopic(topic) || Names.isDlqTopic(topic);
+    }
+
+    private Result republish(long number, StoredMessage stored, boolean isHalf) {
         String topic = stored.topic();
         String given = stored.property(PropertyName.UNIQ_KEY);
         String id = given == null ? from.tail + "-" + number : given;
         try {
-            if (!sent.add(topic + ' ' + id) || !admin.messagesById(topic, id).isEmpty()) {
+            if (!sent.add(topic + ' ' + id) || isStored(stored, id, isHalf)) {
                 return Result.STORED_ALREADY;
             }
             if (isPreview) {
-                return Result.TO_BE_STORED;
+                return isHalf ? Result.TO_BE_PREPARED : Result.TO_BE_STORED;
             }
-            store(stored, id);
-            return Result.STORED;
+            store(stored, id, isHalf);
+            return isHalf ? Result.PREPARED : Result.STORED;
         } catch (WaystationException e) {
             throw new ManagementException(
                     Reason.FAILED,
@@ -151,9 +166,25 @@ final class Republishing extends QuarantineScan {
         }
     }
 
-    private void store(StoredMessage stored, String id) {
+    /** All attempts to deliver a message have its id, so an earlier retry does not count. */
+    private boolean isStored(StoredMessage stored, String id, boolean isHalf) {
+        String topic = stored.topic();
+        if (isHalf) {
+            return admin.hasMessageOrHalf(topic, id);
+        }
+        int attempt = Names.isRetryTopic(topic) ? stored.reconsumeTimes() : 0;
+        return topics.containsKey(topic)
+                && admin.messagesById(topic, id).stream()
+                        .anyMatch(found -> found.attempt() > attempt);
+    }
+
+    private void store(StoredMessage stored, String id, boolean isHalf) {
         Map<String, String> properties = MessageProperties.toMap(stored.propertiesBytes());
         properties.keySet().removeAll(DEFERRING_PROPERTIES);
+        if (isHalf) {
+            // Its producer group is in the properties, and decides in a transaction check.
+            properties.put(PropertyName.TRANSACTION_PREPARED, "true");
+        }
         properties.put(PropertyName.UNIQ_KEY, id);
         properties.put(TAIL, from.tail);
         properties.put(OFFSET, Long.toString(stored.queueOffset()));
@@ -162,7 +193,21 @@ final class Republishing extends QuarantineScan {
         boolean hasQueue = topic != null && stored.queueId() < topic.writeQueueNums();
         MessageQueue queue =
                 new MessageQueue(
-                        stored.topic(), from.group, hasQueue ? stored.queueId() : ANY_QUEUE);
+                        stored.topic(),
+                        targets.computeIfAbsent(stored.topic(), this::target),
+                        hasQueue ? stored.queueId() : ANY_QUEUE);
         admin.sendAgain(PRODUCER, queue, stored, properties);
+    }
+
+    /** The messages of a group that no longer exists go to another one that has their topic. */
+    private String target(String topic) {
+        if (!from.isGroupGone.getAsBoolean()) {
+            return from.group;
+        }
+        Stream<String> groups =
+                topics.containsKey(topic)
+                        ? admin.topicStats(topic).keySet().stream().map(MessageQueue::brokerName)
+                        : admin.cluster().brokers().keySet().stream();
+        return groups.sorted().findFirst().orElse(from.group);
     }
 }

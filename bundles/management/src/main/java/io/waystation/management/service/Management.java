@@ -30,6 +30,7 @@ import io.waystation.management.metrics.HistoryStore;
 import io.waystation.management.monitoring.Monitoring;
 import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.management.plugin.PluginPanels;
+import io.waystation.management.quarantine.QuarantineAgent;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalBroker;
@@ -193,6 +194,13 @@ public final class Management {
                         networks,
                         shared.audit(),
                         backups,
+                        new QuarantineAgent(
+                                        settings.node_id(),
+                                        List.of(settings.node_roles()),
+                                        cluster,
+                                        topology,
+                                        new LocalBroker(context))
+                                .serve(nodeCalls),
                         history,
                         alarms,
                         nodeAlarms,

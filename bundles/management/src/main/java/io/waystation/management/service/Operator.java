@@ -51,6 +51,7 @@ import io.waystation.management.plugin.PluginActions;
 import io.waystation.management.plugin.PluginExtensions;
 import io.waystation.management.plugin.PluginPanels;
 import io.waystation.management.plugin.Plugins;
+import io.waystation.management.quarantine.QuarantineAgent;
 import io.waystation.management.quarantine.Quarantines;
 import io.waystation.management.resilience.LayoutReader;
 import io.waystation.management.resilience.Resilience;
@@ -61,7 +62,6 @@ import io.waystation.management.site.SitePairing;
 import io.waystation.management.site.Sites;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.KeyValueCache;
-import io.waystation.management.state.LocalBroker;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.management.tls.TlsActions;
 import io.waystation.management.topology.GroupLifecycle;
@@ -165,7 +165,7 @@ public final class Operator {
         history = new History(context, parts.history());
         alarms = new Alarms(context, parts.alarms(), parts.shared());
         settings = new ClusterSettings(context, parts.shared());
-        quarantines = new Quarantines(context, cluster, new LocalBroker(parts.container()));
+        quarantines = new Quarantines(context, parts.quarantine(), parts.nodeCalls(), known);
         sites = new Sites(context, parts.container());
         pairing =
                 new SitePairing(
@@ -210,6 +210,7 @@ public final class Operator {
             NodeNetworks networks,
             AuditStore audit,
             BackupRuns backups,
+            QuarantineAgent quarantine,
             HistoryStore history,
             AlarmBoard alarms,
             NodeAlarms nodeAlarms,

@@ -43,8 +43,11 @@ public final class FormerStandaloneGroup {
             Path group = data.resolve("groups").resolve(Files.readString(note));
             if (!isAlone && Files.exists(group)) {
                 Path aside = group.resolveSibling(group.getFileName() + ".left");
+                for (int number = 2; Files.exists(aside); number++) {
+                    aside = group.resolveSibling(group.getFileName() + ".left-" + number);
+                }
                 DurableFiles.move(group, aside);
-                LOG.info("Moved this node's unused standalone data to {}", aside);
+                LOG.info("Moved this node's standalone data to the quarantine: {}", aside);
             }
             DurableFiles.delete(note);
         } catch (IOException e) {

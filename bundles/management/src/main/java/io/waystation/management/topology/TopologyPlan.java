@@ -29,7 +29,7 @@ public record TopologyPlan(List<Step> steps, List<String> obstacles) {
         UNCHECKED(
                 "The messages of %s cannot be counted and are discarded, with any JMS destinations"
                         + " and XA transactions that it stores: %s."),
-        DELETE_GROUP("Delete broker group %s. Its nodes keep the data in a renamed directory."),
+        DELETE_GROUP("Delete broker group %s. Its nodes keep the data in their quarantine."),
         MOVE_REPLICA("Copy %s to node %s, then remove it from node %s."),
         DROP_REPLICA("Remove %s from node %s without a replacement; replicas left: %s."),
         MOVE_VOTE("Node %s replaces node %s as a controller voter."),

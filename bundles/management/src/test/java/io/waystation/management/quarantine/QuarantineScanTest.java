@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /** Going through a tail some messages at a time. */
 final class QuarantineScanTest {
@@ -36,7 +36,7 @@ final class QuarantineScanTest {
                             taken.add(number);
                         }
                     };
-            boolean unused = IntStream.range(0, messages).allMatch(i -> walk.test(MESSAGE));
+            boolean unused = LongStream.range(from, messages).allMatch(i -> walk.test(MESSAGE));
             walks.add(taken);
             from = walk.next();
         }

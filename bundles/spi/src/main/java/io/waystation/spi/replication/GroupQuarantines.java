@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The broker's service for this node's quarantined log tails. Thread-safe; methods block on disk
- * reads, and throw {@link io.waystation.spi.WaystationException} ({@code ERROR}) for a corrupt or
- * unreadable file.
+ * The broker's service for this node's quarantine: log tails and replaced stores, which are read
+ * like tails. Thread-safe; methods block on disk reads, and throw {@link
+ * io.waystation.spi.WaystationException} ({@code ERROR}) for a corrupt or unreadable file.
  */
 @ProviderType
 public interface GroupQuarantines {
 
-    /** Returns the tails of all groups, sorted by name within each group. */
+    /** Returns the tails of all groups, sorted by name within each group, and then the stores. */
     List<KeptTail> list();
 
     /** Returns the group of a tail, or empty for an unknown id. */
@@ -29,6 +29,12 @@ public interface GroupQuarantines {
      * @return false for an unknown id
      */
     boolean read(String id, Predicate<KeptMessage> messages);
+
+    /** As {@link #read(String, Predicate)}, beginning with the message that has this number. */
+    default boolean read(String id, long from, Predicate<KeptMessage> messages) {
+        long[] number = {0};
+        return read(id, message -> number[0]++ < from || messages.test(message));
+    }
 
     /**
      * Deletes a tail permanently.

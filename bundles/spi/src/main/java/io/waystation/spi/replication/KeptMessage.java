@@ -9,11 +9,11 @@ import java.nio.ByteBuffer;
  *
  * @param term the term in which it was written
  * @param message in RocketMQ's stored format
- * @param dueMs from when it can be republished as an ordinary message, in epoch ms, or {@link
- *     #NEVER}
+ * @param dueMs from when it can be republished (a half message as a half message), in epoch ms, or
+ *     {@link #NEVER}
  */
 public record KeptMessage(Kind kind, Term term, ByteBuffer message, long dueMs) {
-    /** It was not committed, was recalled, repeats another entry, or is known to the new master. */
+    /** It was rolled back or recalled, repeats another entry, or is known to the new master. */
     public static final long NEVER = Long.MAX_VALUE;
 
     /** Creates a message that can be republished only if it is an ordinary one. */

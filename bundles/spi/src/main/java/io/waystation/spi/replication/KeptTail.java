@@ -6,17 +6,20 @@ import io.waystation.spi.Term;
 import java.util.List;
 
 /**
- * A truncated log tail in quarantine.
+ * An entry of the quarantine: a truncated log tail, or a whole store that was replaced or removed.
  *
  * @param id unique on this node
  * @param term the term of its last frame
  * @param cutBy the term of the master that caused the truncation
  * @param firstIndex its first frame
  * @param lastIndex its last frame
- * @param messages the message count, including scheduled and half messages
+ * @param messages the message count, including scheduled and half messages; or {@link #UNKNOWN}
  * @param topics their topics, sorted
  * @param keptAtMs the time of truncation, in epoch ms
- * @param bytes the file size
+ * @param bytes the size of its files
+ * @param cause {@link #TRUNCATED} for a tail; for a store {@code rebuilt}, {@code damaged}, {@code
+ *     reseeded}, {@code removed} or {@code left}
+ * @param detail the reason, and why messages cannot be read, in English; may be empty
  */
 public record KeptTail(
         String id,
@@ -28,9 +31,43 @@ public record KeptTail(
         long messages,
         List<String> topics,
         long keptAtMs,
-        long bytes) {
+        long bytes,
+        String cause,
+        String detail) {
+    /** The cause of a tail. */
+    public static final String TRUNCATED = "truncated";
+
+    /** The message count of an entry that is unreadable or still being counted. */
+    public static final long UNKNOWN = -1;
 
     public KeptTail {
         topics = List.copyOf(topics);
+    }
+
+    /** Describes a readable tail. */
+    public KeptTail(
+            String id,
+            GroupName group,
+            Term term,
+            Term cutBy,
+            long firstIndex,
+            long lastIndex,
+            long messages,
+            List<String> topics,
+            long keptAtMs,
+            long bytes) {
+        this(
+                id,
+                group,
+                term,
+                cutBy,
+                firstIndex,
+                lastIndex,
+                messages,
+                topics,
+                keptAtMs,
+                bytes,
+                TRUNCATED,
+                "");
     }
 }

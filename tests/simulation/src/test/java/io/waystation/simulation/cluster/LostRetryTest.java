@@ -100,6 +100,10 @@ class LostRetryTest {
             brokers.start(n2);
             brokers.start(n3);
             operator.electUnclean(n2);
+            brokers.awaitEqual();
+            try (RawClient atSlave = new RawClient(brokers.broker(n3).endpoint())) {
+                assertEquals(ResponseCode.PULL_OFFSET_MOVED, atSlave.code(pull(21, 21)));
+            }
 
             for (NodeId master : List.of(n2, n3)) {
                 operator.handOver(master);

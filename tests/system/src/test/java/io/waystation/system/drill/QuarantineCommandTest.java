@@ -153,6 +153,9 @@ final class QuarantineCommandTest {
         Set<String> kept = new HashSet<>();
         for (String node : ThreeNodes.NAMES) {
             for (JsonNode row : ask(node, "list")) {
+                if (!row.path("node").asText().equals(node)) {
+                    continue;
+                }
                 Tail tail = new Tail(node, row, export(node, row.path("id").asText()));
                 kept.addAll(tail.bodies());
                 if (!Collections.disjoint(tail.bodies(), lost)) {

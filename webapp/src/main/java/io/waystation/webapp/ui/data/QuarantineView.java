@@ -13,7 +13,6 @@ import io.waystation.management.quarantine.QuarantinedMessages;
 import io.waystation.management.quarantine.QuarantinedTail;
 import io.waystation.management.quarantine.Quarantines;
 import io.waystation.webapp.ui.ConsoleView;
-import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.MainLayout;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** What replicas of this node had to cut off their logs, and what can become of it. */
+/** The quarantined tails and stores of all nodes, and the actions on them. */
 @Route(value = "quarantine", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.DATA,
@@ -38,6 +37,7 @@ public final class QuarantineView extends ConsoleView {
 
     private final DataGrid<QuarantinedTail> tails = new DataGrid<>();
     private final DataGrid<QuarantinedMessage> messages = new DataGrid<>();
+    private final Paragraph missing = new Paragraph();
     private final Pre detail = new Pre();
     private final Anchor export = new Anchor();
 
@@ -60,8 +60,8 @@ public final class QuarantineView extends ConsoleView {
                 "republish",
                 () -> withChosen(tails, this::republish));
         action(Quarantines.REMOVE_QUARANTINE, "remove-tail", () -> withChosen(tails, this::remove));
-        String node = CurrentUser.management().nodeId();
-        add(new Paragraph(getTranslation("quarantine.help", node)), tails, messages, detail);
+        missing.setId("missing-nodes");
+        add(new Paragraph(getTranslation("quarantine.help")), missing, tails, messages, detail);
     }
 
     private void configureTails() {
@@ -69,9 +69,13 @@ public final class QuarantineView extends ConsoleView {
         tails.setAllRowsVisible(true);
         tails.whenEmpty("quarantine.nothing");
         tails.addColumn(QuarantinedTail::group).setHeader(getTranslation("overview.group"));
+        tails.addColumn(QuarantinedTail::node).setHeader(getTranslation("quarantine.node"));
+        tails.addColumn(tail -> getTranslation("quarantine.cause." + tail.cause()))
+                .setHeader(getTranslation("quarantine.cause"));
         tails.addColumn(tail -> Formats.time(tail.keptAt()))
                 .setHeader(getTranslation("quarantine.keptAt"));
-        tails.addColumn(QuarantinedTail::messages).setHeader(getTranslation("messages.title"));
+        tails.addColumn(tail -> tail.messages() < 0 ? null : tail.messages())
+                .setHeader(getTranslation("messages.title"));
         tails.addColumn(tail -> String.join(", ", tail.topics()))
                 .setHeader(getTranslation("topics.title"));
         tails.addColumn(QuarantinedTail::term).setHeader(getTranslation("quarantine.term"));
@@ -105,6 +109,7 @@ public final class QuarantineView extends ConsoleView {
 
     private void choose(@Nullable QuarantinedTail tail) {
         messages.setItems(List.of());
+        detail.setText(tail == null ? "" : tail.detail());
         export.setVisible(tail != null && operator().may(Quarantines.EXPORT_QUARANTINE));
         if (tail != null) {
             export.setHref(new QuarantineExport(operator(), tail.id()));
@@ -141,7 +146,9 @@ public final class QuarantineView extends ConsoleView {
     private void remove(QuarantinedTail tail) {
         confirm(
                 getTranslation("quarantine.remove", tail.group()),
-                getTranslation("quarantine.removeHelp", tail.messages()),
+                tail.messages() < 0
+                        ? getTranslation("quarantine.removeUnknownHelp")
+                        : getTranslation("quarantine.removeHelp", tail.messages()),
                 () -> {
                     operator().quarantines().remove(tail.id());
                     refresh();
@@ -150,7 +157,11 @@ public final class QuarantineView extends ConsoleView {
 
     @Override
     public void refresh() {
-        List<QuarantinedTail> kept = operator().quarantines().list();
+        Quarantines.Overview overview = operator().quarantines().overview();
+        missing.setVisible(!overview.missingNodes().isEmpty());
+        missing.setText(
+                getTranslation("quarantine.missing", String.join("; ", overview.missingNodes())));
+        List<QuarantinedTail> kept = overview.entries();
         tails.setItems(kept);
         if (!kept.isEmpty()) {
             tails.select(kept.getFirst());

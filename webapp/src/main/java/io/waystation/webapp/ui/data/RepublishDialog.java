@@ -85,7 +85,8 @@ final class RepublishDialog extends Dialog {
 
     private void show(Republished soFar) {
         boolean isWhole = soFar.next() < 0;
-        progress.setValue(isWhole ? progress.getMax() : (double) soFar.next());
+        progress.setValue(
+                isWhole ? progress.getMax() : Math.min(progress.getMax(), (double) soFar.next()));
         counts.setItems(soFar.counts());
         submit.setEnabled(isWhole);
     }

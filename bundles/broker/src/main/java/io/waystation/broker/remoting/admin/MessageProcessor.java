@@ -9,6 +9,7 @@ import io.waystation.spi.store.MessageFinder;
 import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.QueueEntries;
 import io.waystation.wire.header.QueryMessageRequestHeader;
 import io.waystation.wire.header.QueueRequestHeader;
@@ -17,6 +18,7 @@ import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
 import io.waystation.wire.net.RemotingChannel;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -99,6 +101,13 @@ public final class MessageProcessor {
 
     private void query(
             RemotingChannel channel, RemotingCommand request, QueryMessageRequestHeader header) {
+        // Before the index, so that a transaction that commits meanwhile is found in either.
+        ByteBuffer half =
+                request.has(WaystationRequestCode.HALF_FIELD)
+                        ? context.view()
+                                .findHalf(
+                                        each -> carries(new StoredMessage().wrap(each, 0), header))
+                        : null;
         MessageFinder finder = context.view().finder();
         int max = Math.clamp(header.maxNum(), 1, FOUND_MAX);
         List<Long> positions = new ArrayList<>();
@@ -111,6 +120,9 @@ public final class MessageProcessor {
                     return positions.size() < max;
                 });
         ByteBuf body = PooledByteBufAllocator.DEFAULT.directBuffer();
+        if (half != null) {
+            body.writeBytes(half);
+        }
         for (long position : positions) {
             finder.at(
                     position,

@@ -121,6 +121,14 @@ public final class OffsetProcessor {
                     "the offset must not be negative, and the consumer group name must be valid");
         }
         long queue = topic.queue(header.queueId());
+        if (!context.engine().isMaster()) {
+            // Once queued, it could run after an election whose offset gap was not checked here.
+            channel.respond(
+                    request.response(
+                            ResponseCode.SERVICE_NOT_AVAILABLE,
+                            "this broker is not the group's master"));
+            return;
+        }
         if (!sessions.redelivery()
                 .admits(channel, request, header.consumerGroup(), queue, header.commitOffset())) {
             ClientCompatibility.fail(

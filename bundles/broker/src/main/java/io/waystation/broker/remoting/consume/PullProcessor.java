@@ -253,7 +253,8 @@ public final class PullProcessor {
             PullRequestHeader header) {
         long queue = topic.queue(header.queueId());
         String group = header.consumerGroup();
-        if (sessions.mayCommit(channel, request, group, queue, header.commitOffset())) {
+        if (context.engine().isMaster()
+                && sessions.mayCommit(channel, request, group, queue, header.commitOffset())) {
             context.engine().noteOffset(group, queue, header.commitOffset());
         }
     }

@@ -27,7 +27,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * consumer that pulls further on. Nothing is stored: the next master derives the same from offset
  * and gap.
  *
- * <p>Thread-safe. The first use of a queue with a gap can read the disk.
+ * <p>Slaves redirect too, since a pull there would otherwise skip the gap. Thread-safe. The first
+ * use of a queue with a gap can read the disk.
  */
 public final class RedeliveryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(RedeliveryGuard.class);
@@ -172,11 +173,8 @@ public final class RedeliveryGuard {
         return Math.max(engine.view().offset(group, queue), engine.view().queue(queue).minOffset());
     }
 
-    /** Returns null if the group's stored offset is behind all gaps, or this is not the master. */
+    /** Returns null if the group's stored offset is behind all gaps. */
     private @Nullable Backlog backlog(String group, long queue) {
-        if (!engine.isMaster()) {
-            return null;
-        }
         Backlog known = backlogs.isEmpty() ? null : backlogs.get(new Key(group, queue));
         if (known != null) {
             return known;

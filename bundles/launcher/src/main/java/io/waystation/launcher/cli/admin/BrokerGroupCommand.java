@@ -222,7 +222,7 @@ public final class BrokerGroupCommand extends CommandGroup {
             description = {
                 "Removes a replica from a broker group.",
                 "A master hands over first. The node keeps the data in"
-                        + " data/groups/GROUP.removed-NUMBER until you delete it."
+                        + " its quarantine; see 'quarantine list'."
             })
     static final class RemoveReplica extends ReplicaCommand {
 

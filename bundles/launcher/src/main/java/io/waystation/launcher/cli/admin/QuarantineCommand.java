@@ -26,7 +26,9 @@ import java.util.stream.Stream;
 
 @Command(
         name = "quarantine",
-        description = "Manages the messages that this node's replicas truncated after a failover.",
+        description =
+                "Manages the log tails and stores that failovers, rebuilds and removals took out of"
+                    + " use.",
         subcommands = {
             QuarantineCommand.ListTails.class,
             QuarantineCommand.Export.class,
@@ -41,7 +43,9 @@ public final class QuarantineCommand extends CommandGroup {
         return PATH + "/" + ApiClient.encoded(id);
     }
 
-    @Command(name = "list", description = "Lists the quarantined log tails of this node.")
+    @Command(
+            name = "list",
+            description = "Lists the quarantined log tails and stores of all nodes.")
     static final class ListTails extends ConsoleCommand {
         private static final String[] COLUMNS = {
             "id",
@@ -53,18 +57,27 @@ public final class QuarantineCommand extends CommandGroup {
             "lastIndex",
             "messages",
             "topics",
-            "bytes"
+            "bytes",
+            "node",
+            "cause",
+            "detail"
         };
 
         @Override
         public void run(ApiClient client) {
-            print(client.get(PATH), COLUMNS);
+            JsonNode overview = client.get(PATH + "-overview");
+            print(overview.path("entries"), COLUMNS);
+            for (JsonNode missing : overview.path("missingNodes")) {
+                err().println("Warning: the list lacks the quarantine of node " + missing.asText());
+            }
         }
     }
 
     /** About one tail. */
     abstract static class OfTail extends ConsoleCommand {
-        @Parameters(paramLabel = "ID", description = "Id shown by 'quarantine list'.")
+        @Parameters(
+                paramLabel = "ID",
+                description = "Id shown by 'quarantine list'; ID@NODE for an entry of any node.")
         private String id = "";
 
         final String id() {
@@ -151,7 +164,9 @@ public final class QuarantineCommand extends CommandGroup {
                 "Appends the quarantined messages to their queues.",
                 "Messages whose producer-assigned id is already stored are skipped, so the command"
                     + " can be repeated. Scheduled messages are republished once they are due, and"
-                    + " transactional ones if they were committed."
+                    + " transactional ones if they were committed. Retries and dead letters return"
+                    + " to their consumer group. Open transactions become half messages again,"
+                    + " which a transaction check resolves."
             })
     static final class Republish extends OfTail {
         @Option(
@@ -194,7 +209,7 @@ public final class QuarantineCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "remove", description = "Permanently deletes a quarantined log tail.")
+    @Command(name = "remove", description = "Permanently deletes a quarantined log tail or store.")
     static final class Remove extends OfTail {
         @Option(names = "--yes", required = true, description = "Confirms the deletion.")
         @SuppressWarnings("UnusedVariable") // read by the command line

@@ -23,7 +23,7 @@ import java.util.concurrent.Callable;
         name = "join",
         description = {
             "Joins the running node to a cluster, and restarts it.",
-            "Messages that it has stored so far are moved to data/groups/GROUP.left."
+            "Messages that it has stored so far are moved to its quarantine."
         })
 public final class JoinCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;

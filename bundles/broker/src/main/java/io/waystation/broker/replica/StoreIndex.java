@@ -1,0 +1,155 @@
+package io.waystation.broker.replica;
+
+import io.waystation.broker.group.RecordMessages;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogBounds;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.replication.KeptMessage;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.StoreScrub;
+import io.waystation.wire.message.StoredMessage;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Numbers the messages of a retained store, so that a page can be read without those before it. The
+ * log's messages come first, then the scheduled and half messages that retention has moved to the
+ * state. Damaged records are skipped and counted. Immutable once built.
+ */
+final class StoreIndex {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreIndex.class);
+    private static final int CHECKPOINT_MESSAGES = 1_000;
+    private static final int TOPICS_MAX = 1_000;
+
+    private final RecordMessages reader = RecordMessages.ofWholeLog();
+
+    /** The number of a frame's first message, and the frame's index. */
+    private final NavigableMap<Long, Long> checkpoints = new TreeMap<>();
+
+    private final SortedSet<String> topics = new TreeSet<>();
+    private final LogBounds bounds;
+    private long messages;
+    private long jmsPayloads;
+    private long damagedFrames;
+
+    /**
+     * Reads a whole store.
+     *
+     * @throws CancellationException once {@code isCancelled} returns true
+     */
+    StoreIndex(GroupStore store, BooleanSupplier isCancelled) {
+        isolateDamage(store, isCancelled);
+        bounds = store.log().bounds();
+        for (long index = bounds.firstIndex(); index <= bounds.lastIndex(); index++) {
+            check(isCancelled);
+            LogFrame frame = frame(store.log(), index);
+            if (frame == null) {
+                damagedFrames++;
+            } else if (frame.kind() == FrameKind.RECORD) {
+                add(frame);
+            }
+        }
+        checkpoints.put(messages, bounds.lastIndex() + 1);
+        reader.readMoved(store, this::count);
+    }
+
+    /** LMDB can abort the process on a damaged page that the scrub has not isolated. */
+    private static void isolateDamage(GroupStore store, BooleanSupplier isCancelled) {
+        try {
+            for (StoreScrub scrub = store.scrub(); scrub.step() != StoreScrub.DONE; ) {
+                check(isCancelled);
+            }
+        } catch (WaystationException e) {
+            LOG.info("Reading the intact part of a retained store: {}", e.getMessage());
+        }
+    }
+
+    private static void check(BooleanSupplier isCancelled) {
+        if (isCancelled.getAsBoolean()) {
+            throw new CancellationException();
+        }
+    }
+
+    private void add(LogFrame frame) {
+        if (checkpoints.isEmpty() || messages - checkpoints.lastKey() >= CHECKPOINT_MESSAGES) {
+            checkpoints.put(messages, frame.index());
+        }
+        BatchRecord record = BatchRecord.of(frame.payload());
+        reader.survey(record);
+        reader.read(frame.term(), record).forEach(this::count);
+        for (BatchRecord.Entries entries = record.entries(); entries.next(); ) {
+            jmsPayloads += entries.kind() == EntryKind.JMS_PAYLOAD ? 1 : 0;
+        }
+    }
+
+    private boolean count(KeptMessage message) {
+        messages++;
+        if (topics.size() < TOPICS_MAX) {
+            topics.add(new StoredMessage().wrap(message.message(), 0).topic());
+        }
+        return true;
+    }
+
+    /** Returns null for a frame that is damaged. */
+    static @Nullable LogFrame frame(MessageLog log, long index) {
+        try {
+            LogFrame frame = log.read(index);
+            boolean isIntact =
+                    frame != null
+                            && (frame.kind() != FrameKind.RECORD
+                                    || BatchRecord.of(frame.payload()).isIntact());
+            return isIntact ? frame : null;
+        } catch (WaystationException damaged) {
+            return null;
+        }
+    }
+
+    /** Reads the messages of the same store from a number on. */
+    void read(GroupStore store, long from, Predicate<KeptMessage> visitor) {
+        Map.Entry<Long, Long> start = checkpoints.floorEntry(Math.max(0, from));
+        long[] number = {start.getKey()};
+        Predicate<KeptMessage> wanted = message -> number[0]++ < from || visitor.test(message);
+        for (long index = start.getValue(); index <= bounds.lastIndex(); index++) {
+            LogFrame frame = frame(store.log(), index);
+            if (frame != null
+                    && frame.kind() == FrameKind.RECORD
+                    && !reader.read(frame.term(), BatchRecord.of(frame.payload())).stream()
+                            .allMatch(wanted)) {
+                return;
+            }
+        }
+        reader.readMoved(store, wanted);
+    }
+
+    boolean hasJms() {
+        return jmsPayloads > 0;
+    }
+
+    StoreSummary summary() {
+        return new StoreSummary(
+                bounds.lastTerm(),
+                bounds.firstIndex(),
+                bounds.lastIndex(),
+                messages + jmsPayloads,
+                List.copyOf(topics),
+                damagedFrames == 0
+                        ? ""
+                        : damagedFrames + " damaged records cannot be exported or republished");
+    }
+}

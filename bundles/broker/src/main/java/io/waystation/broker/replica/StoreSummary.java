@@ -1,0 +1,84 @@
+package io.waystation.broker.replica;
+
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.replication.KeptTail;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * What a retained store holds. It is cached in the store's file {@code summary}: a version and then
+ * these fields, one per line.
+ *
+ * @param messages {@link KeptTail#UNKNOWN} if the store has not been read
+ * @param problem why it cannot be read completely; empty if it can
+ */
+record StoreSummary(
+        Term lastTerm,
+        long firstIndex,
+        long lastIndex,
+        long messages,
+        List<String> topics,
+        String problem) {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreSummary.class);
+    private static final String FILE = "summary";
+    private static final String VERSION = "1";
+    private static final int LINES = 7;
+
+    static StoreSummary unknown(String problem) {
+        return new StoreSummary(Term.NONE, 0, 0, KeptTail.UNKNOWN, List.of(), problem);
+    }
+
+    /** Returns null if the directory has no usable summary. */
+    static @Nullable StoreSummary load(Path directory) {
+        try {
+            String[] lines = Files.readString(directory.resolve(FILE)).split("\n", LINES);
+            return lines.length < LINES || !lines[0].equals(VERSION)
+                    ? null
+                    : new StoreSummary(
+                            new Term(Long.parseLong(lines[1])),
+                            Long.parseLong(lines[2]),
+                            Long.parseLong(lines[3]),
+                            Long.parseLong(lines[4]),
+                            lines[5].isEmpty() ? List.of() : List.of(lines[5].split(" ")),
+                            lines[6]);
+        } catch (IOException | NumberFormatException | WaystationException missingOrDamaged) {
+            return null;
+        }
+    }
+
+    /** A full disk only costs another count, so a failure is logged. */
+    void save(Path directory) {
+        String text =
+                "%s\n%s\n%s\n%s\n%s\n%s\n%s"
+                        .formatted(
+                                VERSION,
+                                lastTerm.value(),
+                                firstIndex,
+                                lastIndex,
+                                messages,
+                                String.join(" ", topics),
+                                problem);
+        try {
+            DurableFiles.replace(directory.resolve(FILE), text);
+        } catch (IOException e) {
+            LOG.warn("Cannot save the summary of {}: {}", directory, e.toString());
+        }
+    }
+
+    static void delete(Path directory) {
+        try {
+            DurableFiles.delete(directory.resolve(FILE));
+        } catch (IOException e) {
+            LOG.warn("Cannot delete the summary of {}: {}", directory, e.toString());
+        }
+    }
+}

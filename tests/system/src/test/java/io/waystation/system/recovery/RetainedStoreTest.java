@@ -1,0 +1,80 @@
+package io.waystation.system.recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.Waystation;
+import io.waystation.system.drill.ThreeNodes;
+import io.waystation.system.server.CommandLine.Outcome;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The store of a removed replica is in the quarantine, and every node can act on it. */
+@Tag("full")
+@Tag("recovery")
+final class RetainedStoreTest {
+    private static final String ID = "g1.removed-1@n3";
+    private static final int MESSAGES = 30;
+
+    @Test
+    void anotherNodeListsExportsRepublishesAndRemovesIt(@TempDir Path out) throws Exception {
+        try (ThreeNodes nodes = new ThreeNodes("sync", Map.of())) {
+            nodes.start();
+            try (Waystation client = nodes.connect();
+                    Producer producer = client.producer(ProducerOptions.group("P"))) {
+                for (int i = 0; i < MESSAGES; i++) {
+                    producer.send(Message.of("Orders", "order " + i));
+                }
+            }
+            nodes.cluster().awaitInSync(ThreeNodes.LIMIT);
+            nodes.ask("n1", "broker-group", "remove-replica", "g1", "n3");
+            nodes.await("the count", () -> store(nodes).path("messages").asInt() == MESSAGES);
+            assertEquals("removed", store(nodes).path("cause").asText());
+            assertEquals("[\"Orders\"]", store(nodes).path("topics").toString());
+            nodes.await("the alarm", () -> hasAlarm(nodes));
+
+            nodes.ask("n2", "quarantine", "export", ID, "--out", out.toString());
+            assertEquals(MESSAGES, Files.readAllLines(out.resolve("messages.jsonl")).size());
+            assertEquals(
+                    List.of("stored already"),
+                    nodes.ask("n2", "quarantine", "republish", ID).findValuesAsText("result"));
+
+            Outcome elsewhere = nodes.tell("n1", "quarantine", "remove", "g1.removed-1", "--yes");
+            assertEquals(1, elsewhere.code(), elsewhere::toString);
+            assertEquals(0, nodes.tell("n1", "quarantine", "remove", ID, "--yes").code());
+            assertTrue(store(nodes).isMissingNode());
+            assertFalse(Files.exists(nodes.home("n3").resolve("data/groups/g1.removed-1/state")));
+            for (String tail : nodes.ask("n1", "quarantine", "list").findValuesAsText("id")) {
+                assertEquals(0, nodes.tell("n1", "quarantine", "remove", tail, "--yes").code());
+            }
+            nodes.await("the end of the alarm", () -> !hasAlarm(nodes));
+
+            nodes.cluster().kill("n3");
+            Outcome partial = nodes.tell("n1", "quarantine", "list");
+            assertTrue(
+                    partial.err().contains("lacks the quarantine of node n3"), partial::toString);
+        }
+    }
+
+    private static JsonNode store(ThreeNodes nodes) {
+        JsonNode entries = nodes.ask("n1", "quarantine", "list");
+        return entries.path(entries.findValuesAsText("id").indexOf(ID));
+    }
+
+    private static boolean hasAlarm(ThreeNodes nodes) {
+        return nodes.tell("n1", "cluster", "check").out().contains("QUARANTINE");
+    }
+}
