@@ -51,6 +51,10 @@ public final class ElectionWatch {
         this.majority = VoterSet.majority(voters);
     }
 
+    int majority() {
+        return majority;
+    }
+
     public Step next(GroupRecord group, Heard heard) {
         // Without a master there may be a lease still: a late report of an earlier life may have
         // hidden the one that was elected. Only before the first election can there be none.

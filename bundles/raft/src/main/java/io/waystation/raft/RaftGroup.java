@@ -46,6 +46,9 @@ public interface RaftGroup extends AutoCloseable {
     /** Lets the member lead that has the most of the log; this one goes on when it does not. */
     void handOver();
 
+    /** A node has no member of this group; an election after a restart does not wait for it. */
+    void reportEmpty(NodeId node);
+
     /** Takes no more part. The machine is not called any more on return; blocks for the disk. */
     @Override
     void close();

@@ -40,6 +40,11 @@ public interface RaftLog extends AutoCloseable {
      */
     Map<NodeId, Long> followers();
 
+    /**
+     * Returns the voters that this member waited for in vain after its restart, until they connect.
+     */
+    Set<NodeId> missingAtElection();
+
     /** Who belongs to the group; null while that changes, and while this one does not lead. */
     @Nullable RaftMembers members();
 

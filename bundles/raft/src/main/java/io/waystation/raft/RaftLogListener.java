@@ -43,13 +43,22 @@ public interface RaftLogListener {
     void behind(NodeId leader);
 
     /**
-     * What others have written before the group began is cut off, since the group has something
-     * else there. It is there still; cut off when this returns. May block.
+     * Frames that may have been acknowledged are cut off, since the group has something else there:
+     * they are older than the group, or the leader was elected without this member after a restart.
+     * It is there still; cut off when this returns. May block.
      *
      * @param lastIndexKept of the log
      * @throws WaystationException when it must not be cut off: this member fails then
      */
     void cutting(long lastIndexKept);
+
+    /**
+     * The leader lacks frames that this member has committed in this group: it was elected from
+     * older disks. Called once, between {@link #cutting} and {@link #behind}.
+     */
+    default void ahead(NodeId leader) {
+        // The rebuild does not depend on it.
+    }
 
     /** This member can take no more part. */
     void failed(WaystationException cause);

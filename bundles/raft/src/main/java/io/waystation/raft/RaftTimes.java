@@ -23,6 +23,9 @@ public record RaftTimes(
      */
     public static final RaftTimes DEFAULT = new RaftTimes(700, 400, 600, 20);
 
+    /** The default of the setting {@code controller.recoveryWaitMs}. */
+    public static final int RECOVERY_WAIT_MS = 30_000;
+
     public RaftTimes {
         check("electionTimeoutMs", electionTimeoutMs, 100, 60_000);
         check("electionDelayMs", electionDelayMs, 10, 60_000);

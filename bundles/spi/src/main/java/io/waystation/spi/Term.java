@@ -12,6 +12,7 @@ public record Term(long value) implements Comparable<Term> {
 
     private static final int PROMOTION_MAX = 0x7FFF;
     private static final int GENERATION_MAX = 0xFFFF;
+    private static final int SKIPPED_NUMBERS = 1_000;
 
     public Term {
         Check.that(value >= 0, "negative term %s", value);
@@ -50,6 +51,24 @@ public record Term(long value) implements Comparable<Term> {
     /** The term of the next election in the same promotion and generation. */
     public Term next() {
         return of(promotion(), generation(), number() + 1);
+    }
+
+    /**
+     * Returns the term from which an election continues if it is held without a replica that may
+     * know later terms than this one, so that none of those is used twice.
+     */
+    public Term skip() {
+        return of(promotion(), generation(), number() + SKIPPED_NUMBERS);
+    }
+
+    /** Returns whether an election has {@linkplain #skip skipped} terms since an earlier one. */
+    public boolean hasSkippedSince(Term earlier) {
+        return hasSameGeneration(earlier) && number() - earlier.number() >= SKIPPED_NUMBERS / 2;
+    }
+
+    /** Returns whether both terms have the same promotion and generation. */
+    public boolean hasSameGeneration(Term other) {
+        return promotion() == other.promotion() && generation() == other.generation();
     }
 
     @Override

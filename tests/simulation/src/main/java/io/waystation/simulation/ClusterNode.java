@@ -50,6 +50,8 @@ final class ClusterNode {
     private final DriftingClock clock;
     private int wipes;
     private long wipedNs = Long.MIN_VALUE / 2;
+    private boolean hasDiskCopy;
+    private boolean isRolledBack;
     private int boots;
     private boolean stoppedCleanly = true;
     private @Nullable Running running;
@@ -229,6 +231,7 @@ final class ClusterNode {
     }
 
     private void leave(boolean isSilent) {
+        isRolledBack = isRolledBack();
         running = null;
         world.network().unplug(id, isSilent);
     }
@@ -238,6 +241,29 @@ final class ClusterNode {
         stores.wipe(folder);
         wipes++;
         wipedNs = world.loop().nowNs();
+        hasDiskCopy = false;
+    }
+
+    boolean hasDiskCopy() {
+        return hasDiskCopy;
+    }
+
+    void copyDisk() {
+        stores.copy(folder, folder.resolve("copy"));
+        hasDiskCopy = true;
+    }
+
+    /** The copy takes the place of the disk, under the same identity; the node must be down. */
+    void rollBackDisk() {
+        stores.copy(folder.resolve("copy"), folder);
+        wipedNs = world.loop().nowNs();
+        hasDiskCopy = false;
+        isRolledBack = true;
+    }
+
+    private boolean isRolledBack() {
+        isRolledBack &= running == null || !running.mastership.isVerified();
+        return isRolledBack;
     }
 
     /** The process does nothing for a while, or the whole machine with its monotonic clock. */
@@ -283,7 +309,9 @@ final class ClusterNode {
     /** Whether its disk is the one that the controller knows of. */
     boolean hasDiskOf(GroupRecord group) {
         Registration registration = group.registrations().get(id);
-        return registration != null && registration.report().identity().isSameData(identity());
+        return !isRolledBack()
+                && registration != null
+                && registration.report().identity().isSameData(identity());
     }
 
     /** Whether the log has nothing but what is committed, and all of that is applied. */

@@ -36,6 +36,7 @@ public final class ClusterSimulation implements Misfortune.Repairs {
     private static final int MISFORTUNE_ONE_IN = 60;
     private static final int LOOK_ONE_IN = 10;
     private static final int ZONE_CRASH_ONE_IN = 300;
+    private static final int ROLLBACK_ONE_IN = 40;
     private static final int COMMANDS_PER_ROUND_MAX = 500;
     private static final int NODES = 3;
     private static final int VOTERS = 5;
@@ -55,6 +56,7 @@ public final class ClusterSimulation implements Misfortune.Repairs {
     private final Operators operators;
     private final LossCheck losses = new LossCheck(truth);
     private final @Nullable UncleanElections uncleanElections;
+    private @Nullable Rollbacks rollbacks;
     private boolean hasZones;
 
     /** What a run has come by: to see that it was worth running. */
@@ -145,6 +147,17 @@ public final class ClusterSimulation implements Misfortune.Repairs {
         return this;
     }
 
+    /** Disks also return older than they were. Only with {@link Powers#NONE}. */
+    public ClusterSimulation withRollbacks() {
+        rollbacks = new Rollbacks(loop, random, controller, nodes, this);
+        return this;
+    }
+
+    /** Returns how many disks were rolled back. */
+    public int rollbacks() {
+        return rollbacks == null ? 0 : rollbacks.count();
+    }
+
     /**
      * @throws Violation when a checker finds something
      */
@@ -197,6 +210,9 @@ public final class ClusterSimulation implements Misfortune.Repairs {
             }
             if (hasZones && random.nextInt(ZONE_CRASH_ONE_IN) == 0) {
                 misfortune.crashZone();
+            }
+            if (rollbacks != null && random.nextInt(ROLLBACK_ONE_IN) == 0) {
+                rollbacks.strike();
             }
             ClusterNode node = target();
             if (uncleanElections != null && random.nextInt(LOOK_ONE_IN) == 0) {

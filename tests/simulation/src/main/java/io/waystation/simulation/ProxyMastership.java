@@ -38,6 +38,16 @@ class ProxyMastership implements Mastership {
     }
 
     @Override
+    public void setVerified(boolean isVerified) {
+        real.setVerified(isVerified);
+    }
+
+    @Override
+    public void yieldTo(GroupDecision expected, NodeId successor, LogEnd common) {
+        real.yieldTo(expected, successor, common);
+    }
+
+    @Override
     public void leave() {
         real.leave();
     }

@@ -177,6 +177,16 @@ final class DecisionWatch implements Mastership {
     }
 
     @Override
+    public void setVerified(boolean isVerified) {
+        controller.setVerified(isVerified);
+    }
+
+    @Override
+    public void yieldTo(GroupDecision expected, NodeId successor, LogEnd common) {
+        controller.yieldTo(expected, successor, common);
+    }
+
+    @Override
     public void leave() {
         controller.leave();
     }

@@ -50,6 +50,8 @@ public final class ControllerComponent {
 
         String[] controller_voters();
 
+        int controller_recoveryWaitMs();
+
         String[] broker_groups();
     }
 
@@ -71,11 +73,12 @@ public final class ControllerComponent {
             @Reference PeerDirectory peers) {
         ControllerOptions options =
                 ControllerOptions.of(
-                        new NodeId(settings.node_id()),
-                        settings.cluster_nodes(),
-                        settings.controller_voters(),
-                        settings.broker_groups(),
-                        Path.of(settings.data_folder()).resolve("controller"));
+                                new NodeId(settings.node_id()),
+                                settings.cluster_nodes(),
+                                settings.controller_voters(),
+                                settings.broker_groups(),
+                                Path.of(settings.data_folder()).resolve("controller"))
+                        .withRecoveryWaitMs(settings.controller_recoveryWaitMs());
         ThreadEnvironment environment =
                 new ThreadEnvironment(
                         (name, e) -> LOG.error("A task of {} failed", name, e),

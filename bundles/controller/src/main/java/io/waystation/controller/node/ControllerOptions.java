@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Of a node of a cluster.
@@ -51,6 +52,17 @@ record ControllerOptions(NodeId self, VoterOptions voters, Path folder) {
         }
         return new ControllerOptions(
                 self, new VoterOptions(chosen, LeaseTimes.DEFAULT, members), folder);
+    }
+
+    ControllerOptions withRecoveryWaitMs(long waitMs) {
+        return new ControllerOptions(
+                self,
+                new VoterOptions(
+                        voters.voters(),
+                        voters.times(),
+                        voters.groups(),
+                        TimeUnit.MILLISECONDS.toNanos(waitMs)),
+                folder);
     }
 
     private static NodeId name(String node) {

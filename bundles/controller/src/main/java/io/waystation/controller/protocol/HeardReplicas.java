@@ -2,6 +2,7 @@ package io.waystation.controller.protocol;
 
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.LastWord;
+import io.waystation.controller.RecoveryWait;
 import io.waystation.controller.ReplicaView;
 import io.waystation.controller.protocol.Message.ReplicaBeat;
 import io.waystation.spi.GroupName;
@@ -14,7 +15,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** What one voter has heard of replicas. Not thread-safe. */
 final class HeardReplicas {
@@ -22,13 +25,20 @@ final class HeardReplicas {
     private static final long REACHABLE_NS = 350_000_000;
 
     private final Map<GroupName, Map<NodeId, LastBeat>> beats = new HashMap<>();
+    private final Map<GroupName, Set<NodeId>> unavailable = new HashMap<>();
 
     /**
      * @param position the furthest at which its log ever ended, though it may have lost it since
      * @param limit the furthest up to which it could answer producers alone
+     * @param firstNs when this incarnation of the replica was first heard
      */
     private record LastBeat(
-            ReplicaBeat beat, long timeNs, boolean isConnected, long position, long limit) {
+            ReplicaBeat beat,
+            long timeNs,
+            boolean isConnected,
+            long position,
+            long limit,
+            long firstNs) {
 
         static LastBeat of(@Nullable LastBeat before, ReplicaBeat beat, long nowNs) {
             long position = beat.end().position();
@@ -37,21 +47,33 @@ final class HeardReplicas {
                     nowNs,
                     true,
                     before == null ? position : Math.max(before.position, position),
-                    before == null ? beat.limit() : Math.max(before.limit, beat.limit()));
+                    before == null ? beat.limit() : Math.max(before.limit, beat.limit()),
+                    before != null && before.beat.start() == beat.start() ? before.firstNs : nowNs);
         }
 
         LastBeat disconnected() {
-            return new LastBeat(beat, timeNs, false, position, limit);
+            return new LastBeat(beat, timeNs, false, position, limit, firstNs);
         }
     }
 
     void hear(NodeId node, ReplicaBeat beat, long nowNs) {
+        unavailable(beat.group()).remove(node);
         beats.computeIfAbsent(beat.group(), key -> new HashMap<>())
                 .compute(node, (key, before) -> LastBeat.of(before, beat, nowNs));
     }
 
+    /** A node cannot open its replica of a group. */
+    void unavailable(NodeId node, GroupName group) {
+        unavailable(group).add(node);
+    }
+
+    private Set<NodeId> unavailable(GroupName group) {
+        return unavailable.computeIfAbsent(group, key -> new TreeSet<>());
+    }
+
     /** Nothing on that node can be reached before it is heard again. */
     void disconnected(NodeId node) {
+        unavailable.values().forEach(nodes -> nodes.remove(node));
         beats.values()
                 .forEach(
                         ofGroup ->
@@ -65,6 +87,20 @@ final class HeardReplicas {
         return ends;
     }
 
+    /** Returns what an election among restarted replicas needs to know. */
+    RecoveryWait.Reports reports(GroupRecord group, long nowNs) {
+        Map<NodeId, ReplicaBeat> reachable = reachable(group, nowNs);
+        Map<NodeId, Long> unverified = new TreeMap<>();
+        beats.getOrDefault(group.group(), Map.of())
+                .forEach(
+                        (node, last) -> {
+                            if (reachable.containsKey(node) && last.beat().isUnverified()) {
+                                unverified.put(node, last.firstNs());
+                            }
+                        });
+        return new RecoveryWait.Reports(unverified, Set.copyOf(unavailable(group.group())));
+    }
+
     /** What those replicas last said, for people. */
     List<ReplicaView> views(GroupRecord group, long nowNs) {
         return reachable(group, nowNs).entrySet().stream()
@@ -73,7 +109,9 @@ final class HeardReplicas {
     }
 
     private static ReplicaView view(NodeId node, ReplicaBeat beat) {
-        return new ReplicaView(beat.group(), node, beat.version(), beat.options(), beat.end());
+        Map<String, String> options = new TreeMap<>(beat.options());
+        options.remove(ReplicaBeat.UNVERIFIED);
+        return new ReplicaView(beat.group(), node, beat.version(), options, beat.end());
     }
 
     /** Those of a group that were heard of lately, in the life that is known. */

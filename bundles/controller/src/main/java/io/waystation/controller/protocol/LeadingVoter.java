@@ -17,6 +17,8 @@ import io.waystation.controller.GroupCommand.Register;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.NoteElection;
 import io.waystation.controller.Reaches;
+import io.waystation.controller.RecoveryWait;
+import io.waystation.controller.Registration;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.TopologyChange;
 import io.waystation.controller.Verdict;
@@ -30,6 +32,8 @@ import io.waystation.controller.protocol.Message.ReplicaBeat;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.LogEnd;
+import io.waystation.spi.mastership.ReplicaIdentity;
+import io.waystation.spi.mastership.ReplicaReport;
 import io.waystation.spi.topology.Topology;
 
 import org.jspecify.annotations.Nullable;
@@ -62,6 +66,7 @@ final class LeadingVoter {
     private final VoterPromises promises;
     private final ElectionWitness witness;
     private final GroupMembers members;
+    private final RecoveryWait recovery;
     private final Map<GroupName, Hearing> hearings = new HashMap<>();
     private final Map<ControllerCommand, Long> proposedNs = new HashMap<>();
     private final Map<GroupName, Long> relievedNs = new HashMap<>();
@@ -80,6 +85,7 @@ final class LeadingVoter {
         this.promises = promises;
         this.witness = witness;
         this.members = new GroupMembers(ports, heard);
+        this.recovery = new RecoveryWait(options.recoveryWaitNs());
         this.state = state;
     }
 
@@ -157,10 +163,32 @@ final class LeadingVoter {
     /** A replica beats that is not known in this life. */
     void register(GroupRecord group, NodeId node, ReplicaBeat beat) {
         if (group.members().contains(node)) {
-            consider(new Register(group.group(), node, beat.start(), beat.report()));
+            consider(new Register(group.group(), node, beat.start(), report(group, node, beat)));
         } else {
             members.dismiss(group, node);
         }
+    }
+
+    /**
+     * Data that has moved to another volume is the same data, if the replica lets it be verified.
+     * The volume is replaced here, not ignored by the rules, which must agree across releases.
+     */
+    private static ReplicaReport report(GroupRecord group, NodeId node, ReplicaBeat beat) {
+        Registration before = group.registrations().get(node);
+        ReplicaIdentity now = beat.report().identity();
+        if (before == null
+                || !beat.isUnverified()
+                || !before.known().replicaId().equals(now.replicaId())) {
+            return beat.report();
+        }
+        return new ReplicaReport(
+                new ReplicaIdentity(
+                        now.replicaId(),
+                        before.known().diskId(),
+                        now.bootId(),
+                        now.stoppedCleanly(),
+                        now.forcesToDevice()),
+                beat.report().end());
     }
 
     void request(NodeId from, ControllerCommand command) {
@@ -221,7 +249,8 @@ final class LeadingVoter {
         long now = ports.nowNs();
         long toAgree = 0;
         ElectionWatch watch = new ElectionWatch(state.voters().members().size());
-        switch (watch.next(group, hearing.heard(ends(group)))) {
+        RecoveryWait.Reports reports = heard.reports(group, now);
+        switch (recovery.next(watch, group, hearing.heard(heard.ends(group, now)), reports, now)) {
             case Wait wait -> {}
             case AskToAgree ask -> {
                 toAgree = ask.version();

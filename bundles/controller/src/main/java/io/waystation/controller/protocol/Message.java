@@ -56,7 +56,17 @@ public sealed interface Message {
             long version,
             LogEnd end,
             Map<String, String> options,
-            long limit) {}
+            long limit) {
+        /**
+         * A key of {@code options} while the replica has not caught up with a master since its
+         * start. It is no option; earlier releases ignore it there.
+         */
+        static final String UNVERIFIED = "unverified";
+
+        boolean isUnverified() {
+            return options.containsKey(UNVERIFIED);
+        }
+    }
 
     /**
      * From a voter to a node: its answer to a beat, or what was decided just now.
@@ -130,6 +140,12 @@ public sealed interface Message {
      * controller is begun.
      */
     record Newcomer() implements ToVoter {}
+
+    /**
+     * From a node to every voter, repeatedly: its replica of a group cannot be opened. Sent from
+     * feature level 3 on.
+     */
+    record Unavailable(GroupName group) implements ToVoter {}
 
     /** From a node to every voter: what do you know? */
     record Inquiry(long number) implements ToVoter {}

@@ -23,6 +23,7 @@ import io.waystation.controller.protocol.Message.Request;
 import io.waystation.controller.protocol.Message.RollCall;
 import io.waystation.controller.protocol.Message.SelfElected;
 import io.waystation.controller.protocol.Message.Told;
+import io.waystation.controller.protocol.Message.Unavailable;
 import io.waystation.controller.protocol.Message.Wished;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FormatVersion;
@@ -53,6 +54,7 @@ public final class MessageCodec {
     private static final int ENROLLED = 14;
     private static final int NEWCOMER = 15;
     private static final int NOTED = 16;
+    private static final int UNAVAILABLE = 17;
 
     private MessageCodec() {}
 
@@ -114,6 +116,7 @@ public final class MessageCodec {
                             .number(enrolled.version())
                             .flag(enrolled.isSettled());
             case Newcomer newcomer -> out.tag(NEWCOMER);
+            case Unavailable unavailable -> out.tag(UNAVAILABLE).group(unavailable.group());
             case Noted noted ->
                     ElectionCodec.write(
                             out.tag(NOTED).group(noted.note().group()), noted.note().election());
@@ -168,6 +171,7 @@ public final class MessageCodec {
             case ROLL_CALL -> new RollCall(in.flag());
             case ENROLLED -> new Enrolled((int) in.number(), in.number(), in.flag());
             case NEWCOMER -> new Newcomer();
+            case UNAVAILABLE -> new Unavailable(in.group());
             case NOTED -> new Noted(new NoteElection(in.group(), ElectionCodec.election(in)));
             default -> throw Decoder.unknown("message", kind);
         };

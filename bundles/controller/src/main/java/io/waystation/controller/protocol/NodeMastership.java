@@ -17,9 +17,11 @@ import io.waystation.controller.protocol.Message.Noted;
 import io.waystation.controller.protocol.Message.Placed;
 import io.waystation.controller.protocol.Message.Request;
 import io.waystation.controller.protocol.Message.Told;
+import io.waystation.controller.protocol.Message.Unavailable;
 import io.waystation.controller.protocol.Message.Wished;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.mastership.LogEnd;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -66,6 +69,9 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
 
     /** What was told of elections, and perhaps nobody has kept yet. */
     private final Set<NoteElection> untold = new HashSet<>();
+
+    /** Groups whose replica on this node cannot be opened. */
+    private final Set<GroupName> unavailable = new ConcurrentSkipListSet<>();
 
     private long lastBeat;
     private boolean isBeatDue;
@@ -102,10 +108,16 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
             ReplicaIdentity identity,
             Supplier<LogEnd> logEnd,
             Map<String, String> ownOptions) {
+        unavailable.remove(group);
         return new ReplicaMastership(
                 new ReplicaMastership.Life(
                         group, self, identity, logEnd, ownOptions, environment.random().nextLong()),
                 this);
+    }
+
+    @Override
+    public void reportUnavailable(GroupName group) {
+        unavailable.add(group);
     }
 
     @Override
@@ -259,7 +271,17 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
     private void beatAgain() {
         beat();
         askWhatIsWanted();
+        sendUnavailable();
         executor.schedule(times.beatNs(), this::beatAgain);
+    }
+
+    /** Before level 3, elections wait for these replicas as for any missing one. */
+    private void sendUnavailable() {
+        if (!unavailable.isEmpty() && environment.features().isEnabled(FeatureLevel.V3)) {
+            for (GroupName group : unavailable) {
+                voters.nodes().forEach(voter -> ports.send(voter, new Unavailable(group)));
+            }
+        }
     }
 
     private void askWhatIsWanted() {

@@ -67,6 +67,8 @@ final class ReplicaMastership implements Mastership {
     /** Whether it gives its mastership away since it will take no more part. */
     private volatile boolean isStopping;
 
+    private volatile boolean isVerified = true;
+
     private final Object leaseLock = new Object();
     private @Nullable MasterLease lease;
     private Allowance allowance = new Allowance();
@@ -120,6 +122,11 @@ final class ReplicaMastership implements Mastership {
                                 node.joined(this);
                             }
                         });
+    }
+
+    @Override
+    public void setVerified(boolean verified) {
+        isVerified = verified;
     }
 
     @Override
@@ -204,6 +211,12 @@ final class ReplicaMastership implements Mastership {
     }
 
     @Override
+    public void yieldTo(GroupDecision expected, NodeId successor, LogEnd common) {
+        HandOverOrder order = new HandOverOrder(life.group(), expected.version(), successor);
+        node.executor().execute(() -> handOver(order, () -> common));
+    }
+
+    @Override
     public void changeStrategy(NextEra next) {
         node.executor()
                 .execute(
@@ -258,6 +271,8 @@ final class ReplicaMastership implements Mastership {
     /** What this replica has to say in the next beat; what waits for a decision is asked again. */
     ReplicaBeat beat(long number) {
         askAgain();
+        // Before the log end, so that a verified replica never reports an older one.
+        Map<String, String> reported = isVerified ? options : withUnverifiedMark();
         LogEnd end = life.logEnd().get();
         Term masterIn = null;
         long limit = end.position();
@@ -276,8 +291,14 @@ final class ReplicaMastership implements Mastership {
                 masterIn,
                 latest == null ? 0 : latest.version(),
                 end,
-                options,
+                reported,
                 limit);
+    }
+
+    private Map<String, String> withUnverifiedMark() {
+        Map<String, String> marked = new TreeMap<>(options);
+        marked.put(ReplicaBeat.UNVERIFIED, "true");
+        return marked;
     }
 
     /**
@@ -371,8 +392,15 @@ final class ReplicaMastership implements Mastership {
         SelfElectedReplica replica = selfElected;
         if (replica != null) {
             replica.handOver(order.candidate());
-            return;
+        } else {
+            handOver(order, life.logEnd());
         }
+    }
+
+    /**
+     * @param required supplies, once the lease is given up, the log end that the candidate needs
+     */
+    private void handOver(HandOverOrder order, Supplier<LogEnd> required) {
         GroupDecision now = latest;
         boolean isUnderWay = pending != null && pending.command() instanceof HandOver;
         if (isUnderWay
@@ -392,7 +420,7 @@ final class ReplicaMastership implements Mastership {
                         now.term(),
                         now.version(),
                         order.candidate(),
-                        life.logEnd().get());
+                        required.get());
         ask(
                 new Pending(
                         command,

@@ -20,6 +20,7 @@ import io.waystation.controller.protocol.Message.Request;
 import io.waystation.controller.protocol.Message.RollCall;
 import io.waystation.controller.protocol.Message.SelfElected;
 import io.waystation.controller.protocol.Message.Told;
+import io.waystation.controller.protocol.Message.Unavailable;
 import io.waystation.controller.protocol.Message.Wished;
 import io.waystation.raft.RaftMember;
 import io.waystation.spi.GroupName;
@@ -90,6 +91,7 @@ public final class Voter {
                 // An election is made of several questions: none waits for the next tick.
                 tick();
             }
+            case Unavailable unavailable -> heard.unavailable(from, unavailable.group());
             case RollCall call -> ports.send(from, voterChanges.enrolled());
             case Enrolled said -> voterChanges.hear(from, said);
             case Newcomer newcomer -> {

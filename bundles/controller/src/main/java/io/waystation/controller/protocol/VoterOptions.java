@@ -1,20 +1,26 @@
 package io.waystation.controller.protocol;
 
 import io.waystation.controller.LeaseTimes;
+import io.waystation.raft.RaftTimes;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The same for every voter of a cluster.
  *
  * @param voters with whom the controller begins; later its state tells
  * @param groups that are begun, with their first members, the preferred master first
+ * @param recoveryWaitNs see {@link io.waystation.controller.RecoveryWait}
  */
 public record VoterOptions(
-        List<NodeId> voters, LeaseTimes times, Map<GroupName, List<NodeId>> groups) {
+        List<NodeId> voters,
+        LeaseTimes times,
+        Map<GroupName, List<NodeId>> groups,
+        long recoveryWaitNs) {
 
     /** How often the voter that leads looks for what there is to do. */
     public static final long TICK_NS = 20_000_000;
@@ -22,5 +28,11 @@ public record VoterOptions(
     public VoterOptions {
         voters = List.copyOf(voters);
         groups = Map.copyOf(groups);
+    }
+
+    /** Creates options with the default of {@code controller.recoveryWaitMs}. */
+    public VoterOptions(
+            List<NodeId> voters, LeaseTimes times, Map<GroupName, List<NodeId>> groups) {
+        this(voters, times, groups, TimeUnit.MILLISECONDS.toNanos(RaftTimes.RECOVERY_WAIT_MS));
     }
 }

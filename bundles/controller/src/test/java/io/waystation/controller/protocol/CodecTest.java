@@ -144,6 +144,7 @@ class CodecTest {
                 new RollCall(true),
                 new Enrolled(7, 5, true),
                 new Newcomer(),
+                new Message.Unavailable(new GroupName("g")),
                 new Noted(NOTE));
     }
 

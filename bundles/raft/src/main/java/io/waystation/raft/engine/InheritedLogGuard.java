@@ -6,28 +6,41 @@ import io.waystation.raft.RaftLogListener;
 import io.waystation.raft.rpc.LogOwner;
 import io.waystation.raft.storage.FrameOwner;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
 
+import java.util.function.LongSupplier;
+
 /**
- * Detects that an unclean election, held before this Raft group began, discarded frames that this
- * member has applied. Raft assumes that applied entries never conflict: SOFAJRaft would acknowledge
- * the leader's without storing them. The member's frames are quarantined and it is rebuilt instead.
- * Thread-safe.
+ * Detects that the leader lacks frames that this member has applied: an unclean election discarded
+ * them before this Raft group began, or the leader was elected from older disks. Raft assumes that
+ * applied entries never conflict: SOFAJRaft would acknowledge the leader's without storing them.
+ * The member's frames are quarantined and it is rebuilt instead. Thread-safe.
  */
 final class InheritedLogGuard implements LogOwner {
     private static final long NO_CONFLICT = -1;
 
     private final MessageLog log;
     private final FrameOwner frames;
+    private final LongSupplier committedIndex;
     private final RaftLogListener listener;
     private volatile boolean isQuarantined;
 
-    InheritedLogGuard(MessageLog log, FrameOwner frames, RaftLogListener listener) {
+    /**
+     * @param committedIndex supplies the last frame that was reported as committed
+     */
+    InheritedLogGuard(
+            MessageLog log,
+            FrameOwner frames,
+            LongSupplier committedIndex,
+            RaftLogListener listener) {
         this.log = log;
         this.frames = frames;
+        this.committedIndex = committedIndex;
         this.listener = listener;
     }
 
@@ -39,37 +52,54 @@ final class InheritedLogGuard implements LogOwner {
     @Override
     public boolean admits(NodeId leader, AppendEntriesRequest request) {
         long conflict = firstConflict(request);
-        if (conflict == NO_CONFLICT) {
+        LogFrame own = conflict == NO_CONFLICT ? null : log.read(conflict);
+        if (own == null) {
             return true;
         }
         try {
-            if (!isQuarantined) {
-                listener.cutting(conflict - 1);
-                isQuarantined = true;
+            if (conflict <= Math.max(log.appliedIndex(), committedIndex.getAsLong())) {
+                rebuild(leader, own);
+                return false;
             }
-            listener.behind(leader);
+            if (new Term(request.getTerm()).hasSkippedSince(own.term())) {
+                // The election did not wait for this log, so its tail may have been acknowledged.
+                listener.cutting(conflict - 1);
+            }
+            return true;
         } catch (WaystationException e) {
             // A full quarantine logs its own error, and the leader repeats the request.
             if (e.category() != Category.RETRY) {
                 listener.failed(e);
             }
+            return false;
         }
-        return false;
+    }
+
+    private void rebuild(NodeId leader, LogFrame first) {
+        if (!isQuarantined) {
+            listener.cutting(first.index() - 1);
+            isQuarantined = true;
+            if (!frames.isOlder(first)) {
+                listener.ahead(leader);
+            }
+        }
+        listener.behind(leader);
     }
 
     private long firstConflict(AppendEntriesRequest request) {
         long previous = request.getPrevLogIndex();
-        long applied = log.appliedIndex();
+        LogBounds bounds = log.bounds();
         long first = frames.firstIndex();
-        boolean overlapsApplied = previous < applied && request.getEntriesCount() > 0;
-        if (!overlapsApplied && (previous != first || first > applied)) {
+        boolean overlaps = previous < bounds.lastIndex() && request.getEntriesCount() > 0;
+        // A deposed leader's entries may conflict with any log; SOFAJRaft refuses them.
+        if ((!overlaps && previous != first) || request.getTerm() <= bounds.lastTerm().value()) {
             return NO_CONFLICT;
         }
         if (conflicts(previous, request.getPrevLogTerm())) {
             // The leader steps back to the last common frame, if the log still has one.
             return previous == first ? first : NO_CONFLICT;
         }
-        for (int i = 0; i < request.getEntriesCount() && previous + i < applied; i++) {
+        for (int i = 0; i < request.getEntriesCount() && previous + i < bounds.lastIndex(); i++) {
             if (conflicts(previous + 1 + i, request.getEntries(i).getTerm())) {
                 return previous + 1 + i;
             }
@@ -79,6 +109,6 @@ final class InheritedLogGuard implements LogOwner {
 
     private boolean conflicts(long index, long leaderTerm) {
         LogFrame own = log.read(index);
-        return own != null && frames.isOlder(own) && own.term().value() != leaderTerm;
+        return own != null && own.term().value() != leaderTerm;
     }
 }

@@ -15,6 +15,7 @@ import io.waystation.raft.rpc.GroupChannel;
 import io.waystation.raft.rpc.LogOwner;
 import io.waystation.raft.rpc.MemberOptions;
 import io.waystation.raft.rpc.PeerIds;
+import io.waystation.raft.rpc.VoteGate;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -24,9 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * A member that SOFAJRaft runs, with its channel and its threads. Thread-safe.
@@ -55,6 +58,7 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
     private static final int WORK_MAX = 1024;
     private static final int IDLE_S = 30;
 
+    private final VoteGate gate;
     private final GroupChannel channel;
     private final ThreadPoolExecutor workers;
     private final NodeImpl node;
@@ -75,6 +79,7 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
      * @param snapshotUri for the snapshots' storage
      * @param snapshotFrames fewer frames than that since the last one make no snapshot; 0 for any
      * @param owner as for {@link GroupChannel}
+     * @param gate restricts its vote after a restart
      */
     record Setup(
             String name,
@@ -83,11 +88,13 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
             RaftTimes times,
             String snapshotUri,
             int snapshotFrames,
-            @Nullable LogOwner owner) {}
+            @Nullable LogOwner owner,
+            VoteGate gate) {}
 
     SofaMember(Setup setup, GroupServices services, StateMachine machine, NodeTransport transport) {
         this.workers = workers("raft-" + setup.name());
-        this.channel = new GroupChannel(transport, setup.name(), workers, setup.owner());
+        this.gate = setup.gate();
+        this.channel = new GroupChannel(transport, setup.name(), workers, setup.owner(), gate);
         PeerId self = PeerIds.of(setup.self());
         // Stays there for good: a start looks for it, and may be of another of the node's groups.
         NodeManager.getInstance().addAddress(self.getEndpoint());
@@ -109,7 +116,25 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
                     Category.ERROR,
                     "Raft group " + setup.name() + " cannot start on this node: see the log");
         }
+        gate.start(() -> otherVoters(setup.self()));
         channel.watch(this);
+    }
+
+    private Set<NodeId> otherVoters(RaftMember self) {
+        return changes.known().voters().stream()
+                .map(RaftMember::node)
+                .filter(voter -> !voter.equals(self.node()))
+                .collect(Collectors.toSet());
+    }
+
+    /** As {@link io.waystation.raft.RaftLog#missingAtElection}. */
+    Set<NodeId> missingAtElection() {
+        return gate.missing(channel::isConnected);
+    }
+
+    /** As {@link io.waystation.raft.RaftGroup#reportEmpty}. */
+    void reportEmpty(NodeId peer) {
+        gate.reportEmpty(peer);
     }
 
     private static ThreadPoolExecutor workers(String name) {
@@ -269,6 +294,7 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
             return;
         }
         isClosed = true;
+        gate.stop();
         node.shutdown();
         channel.close();
         try {

@@ -11,6 +11,7 @@ import io.waystation.raft.RaftMember;
 import io.waystation.raft.RaftMembers;
 import io.waystation.raft.RaftStateMachine;
 import io.waystation.raft.rpc.PeerIds;
+import io.waystation.raft.rpc.VoteGate;
 import io.waystation.raft.storage.CommandForm;
 import io.waystation.raft.storage.LogMetaVotes;
 import io.waystation.raft.storage.MemberNumber;
@@ -46,7 +47,8 @@ final class SofaRaftGroup implements RaftGroup {
             RaftGroupOptions options,
             RaftStateMachine userMachine,
             NodeTransport transport,
-            GroupStore store) {
+            GroupStore store,
+            long recoveryWaitMs) {
         this.options = options;
         this.store = store;
         StoreFrames frames = new StoreFrames(store);
@@ -55,6 +57,7 @@ final class SofaRaftGroup implements RaftGroup {
         RaftOptions forced = new RaftOptions();
         forced.setSyncMeta(true);
         MessageLog log = store.log();
+        LogMetaVotes votes = new LogMetaVotes(log.meta());
         MemberNumber.keep(log.meta(), Term.NONE, options.self().number());
         this.member =
                 new SofaMember(
@@ -66,10 +69,15 @@ final class SofaRaftGroup implements RaftGroup {
                                 options.times(),
                                 snapshots,
                                 0,
-                                null),
+                                null,
+                                new VoteGate(
+                                        options.name(),
+                                        votes.isKnown(),
+                                        recoveryWaitMs,
+                                        System::nanoTime)),
                         new GroupServices(
                                 new MessageLogStorage(log, new CommandForm(), frames),
-                                new LogMetaVotes(log.meta()),
+                                votes,
                                 new LocalSnapshotStorage(snapshots, null, forced)),
                         machine,
                         transport);
@@ -133,6 +141,11 @@ final class SofaRaftGroup implements RaftGroup {
     @Override
     public void handOver() {
         boolean unused = member.handOver(null);
+    }
+
+    @Override
+    public void reportEmpty(NodeId node) {
+        member.reportEmpty(node);
     }
 
     @Override

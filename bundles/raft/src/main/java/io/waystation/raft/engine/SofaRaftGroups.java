@@ -8,6 +8,7 @@ import io.waystation.raft.RaftLogListener;
 import io.waystation.raft.RaftLogOptions;
 import io.waystation.raft.RaftLogs;
 import io.waystation.raft.RaftStateMachine;
+import io.waystation.raft.RaftTimes;
 import io.waystation.raft.storage.LogMetaVotes;
 import io.waystation.raft.storage.MemberNumber;
 import io.waystation.spi.GroupName;
@@ -21,6 +22,7 @@ import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
 import java.io.IOException;
@@ -33,14 +35,37 @@ import java.util.function.Supplier;
  * The node's Raft groups. Nothing of SOFAJRaft is loaded before the first is opened; its threads
  * and classes stay as long as the bundle does, which is why this is never refreshed.
  */
-@Component
+@Component(
+        configurationPid = "io.waystation.controller",
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class SofaRaftGroups implements RaftGroups, RaftLogs {
     private final NodeTransport transport;
     private final GroupStoreProvider stores;
+    private final long recoveryWaitMs;
+
+    /** The node's settings; DS turns {@code _} into {@code .}. */
+    public @interface Settings {
+        int controller_recoveryWaitMs();
+    }
 
     @Activate
     public SofaRaftGroups(
-            @Reference NodeTransport transport, @Reference GroupStoreProvider stores) {
+            Settings settings,
+            @Reference NodeTransport transport,
+            @Reference GroupStoreProvider stores) {
+        this(transport, stores, settings.controller_recoveryWaitMs());
+    }
+
+    /** Uses the default of {@code controller.recoveryWaitMs}. */
+    public SofaRaftGroups(NodeTransport transport, GroupStoreProvider stores) {
+        this(transport, stores, RaftTimes.RECOVERY_WAIT_MS);
+    }
+
+    /**
+     * @param recoveryWaitMs how long a restarted member waits for missing voters before it votes
+     */
+    public SofaRaftGroups(NodeTransport transport, GroupStoreProvider stores, long recoveryWaitMs) {
+        this.recoveryWaitMs = recoveryWaitMs;
         this.transport = transport;
         this.stores = stores;
     }
@@ -51,7 +76,8 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
                 () -> {
                     GroupStore store = store(options.name(), options.folder());
                     try {
-                        return new SofaRaftGroup(options, machine, transport, store);
+                        return new SofaRaftGroup(
+                                options, machine, transport, store, recoveryWaitMs);
                     } catch (RuntimeException failed) {
                         store.close();
                         throw failed;
@@ -90,7 +116,7 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
 
     @Override
     public RaftLog open(RaftLogOptions options, RaftLogListener listener) {
-        return withOurClasses(() -> new SofaRaftLog(options, listener, transport));
+        return withOurClasses(() -> new SofaRaftLog(options, listener, transport, recoveryWaitMs));
     }
 
     /** The threads that are started from here inherit the class loader. */

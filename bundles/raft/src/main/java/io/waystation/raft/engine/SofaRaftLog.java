@@ -19,6 +19,7 @@ import io.waystation.raft.RaftLogOptions;
 import io.waystation.raft.RaftMember;
 import io.waystation.raft.RaftMembers;
 import io.waystation.raft.rpc.PeerIds;
+import io.waystation.raft.rpc.VoteGate;
 import io.waystation.raft.storage.CommittedMark;
 import io.waystation.raft.storage.LogMetaVotes;
 import io.waystation.raft.storage.MemberNumber;
@@ -78,7 +79,11 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
 
     private int underWay;
 
-    SofaRaftLog(RaftLogOptions options, RaftLogListener listener, NodeTransport transport) {
+    SofaRaftLog(
+            RaftLogOptions options,
+            RaftLogListener listener,
+            NodeTransport transport,
+            long recoveryWaitMs) {
         this.options = options;
         this.listener = listener;
         MessageLog log = options.log();
@@ -101,7 +106,12 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
                                 options.times(),
                                 "mark",
                                 MARK_FRAMES,
-                                new InheritedLogGuard(log, frames, listener)),
+                                new InheritedLogGuard(log, frames, this::toldIndex, listener),
+                                new VoteGate(
+                                        options.name(),
+                                        !isNew && votes.isKnown(),
+                                        recoveryWaitMs,
+                                        System::nanoTime)),
                         new GroupServices(
                                 new MessageLogStorage(log, new StampedForm(), frames), votes, mark),
                         this,
@@ -215,6 +225,15 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
         return toldTerm == leadingTerm
                 ? underWay == 0 && durable.lastIndex() >= committedIndex
                 : durable.lastTerm().value() == leadingTerm;
+    }
+
+    private synchronized long toldIndex() {
+        return toldIndex;
+    }
+
+    @Override
+    public Set<NodeId> missingAtElection() {
+        return member.missingAtElection();
     }
 
     private synchronized boolean isLeading() {

@@ -6,6 +6,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
 
@@ -44,6 +46,7 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
     private static final long SWEEP_MS = 50;
 
     private final Executor workers;
+    private final VoteGate gate;
     private final Requests requests;
     private final ScheduledExecutorService sweeper;
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
@@ -77,7 +80,12 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
         void lost(NodeId peer);
     }
 
-    private record Call(NodeId to, InvokeCallback callback, long beganNs, long timeoutMs) {
+    private record Call(
+            NodeId to,
+            @Nullable RequestVoteRequest preVote,
+            InvokeCallback callback,
+            long beganNs,
+            long timeoutMs) {
         boolean isLate() {
             return System.nanoTime() - beganNs >= TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         }
@@ -92,9 +100,14 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
      * @param owner null for a member that catches up from snapshots
      */
     public GroupChannel(
-            NodeTransport transport, String name, Executor workers, @Nullable LogOwner owner) {
+            NodeTransport transport,
+            String name,
+            Executor workers,
+            @Nullable LogOwner owner,
+            VoteGate gate) {
         this.workers = workers;
-        this.requests = new Requests(workers, owner);
+        this.requests = new Requests(workers, owner, gate);
+        this.gate = gate;
         this.sweeper =
                 Executors.newSingleThreadScheduledExecutor(
                         task -> {
@@ -170,8 +183,13 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
         if (calls.size() >= CALLS_MAX) {
             throw new RemotingException(CALLS_MAX + " requests are already in flight");
         }
+        if (request instanceof AppendEntriesRequest) {
+            gate.leading();
+        }
+        RequestVoteRequest preVote =
+                request instanceof RequestVoteRequest vote && vote.getPreVote() ? vote : null;
         long number = lastNumber.incrementAndGet();
-        calls.put(number, new Call(to, callback, System.nanoTime(), timeoutMs));
+        calls.put(number, new Call(to, preVote, callback, System.nanoTime(), timeoutMs));
         Message sent = trimmed.replace(number, request, calls::containsKey);
         boolean isLost = isClosed || (sent != null && !send(to, new Envelope(false, number, sent)));
         if (isLost && calls.remove(number) != null) {
@@ -199,7 +217,15 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
             return;
         }
         Executor executor = call.callback().executor();
-        Runnable complete = () -> call.callback().complete(response, failure);
+        RequestVoteRequest preVote = call.preVote();
+        Runnable complete =
+                () ->
+                        call.callback()
+                                .complete(
+                                        preVote == null || response == null
+                                                ? response
+                                                : gate.screenResponse(call.to(), preVote, response),
+                                        failure);
         try {
             (executor == null ? workers : executor).execute(complete);
         } catch (RejectedExecutionException closing) {

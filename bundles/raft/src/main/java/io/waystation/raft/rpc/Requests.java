@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequestHeader;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
 final class Requests {
     private final Executor workers;
     private final @Nullable LogOwner owner;
+    private final VoteGate gate;
     private final AppendEntriesRequestProcessor appends;
     private final Map<String, RpcProcessor<?>> processors;
     private final Map<NodeId, PeerConnection> connections = new ConcurrentHashMap<>();
@@ -40,7 +42,8 @@ final class Requests {
     /**
      * @param owner as for {@link GroupChannel}
      */
-    Requests(Executor workers, @Nullable LogOwner owner) {
+    Requests(Executor workers, @Nullable LogOwner owner, VoteGate gate) {
+        this.gate = gate;
         this.workers = workers;
         this.owner = owner;
         this.appends = new AppendEntriesRequestProcessor(workers);
@@ -70,7 +73,7 @@ final class Requests {
             executorOf(request)
                     .execute(
                             () -> {
-                                if (isAdmitted(from, request)) {
+                                if (isAdmitted(from, request, respond)) {
                                     handle(processor, exchange, request);
                                 }
                             });
@@ -79,10 +82,17 @@ final class Requests {
         }
     }
 
-    private boolean isAdmitted(NodeId from, Message request) {
-        return owner == null
-                || !(request instanceof AppendEntriesRequest append)
-                || owner.admits(from, append);
+    private boolean isAdmitted(NodeId from, Message request, Consumer<Message> respond) {
+        if (request instanceof AppendEntriesRequest append) {
+            gate.following(append);
+            return owner == null || owner.admits(from, append);
+        }
+        Message refusal =
+                request instanceof RequestVoteRequest vote ? gate.screenRequest(from, vote) : null;
+        if (refusal != null) {
+            respond.accept(refusal);
+        }
+        return refusal == null;
     }
 
     /** What a leader appends is handled in the order in which it came. */

@@ -51,6 +51,16 @@ public interface Mastership {
     void join(LogEnd end, Consumer<GroupDecision> decisions);
 
     /**
+     * Reports whether this incarnation has been compared with a master's log and has all that it
+     * committed. A disk can return older than it was, so the controller elects among unverified
+     * replicas only when the whole in-sync set has reported, or after a bounded wait. Pass false
+     * before {@link #join}; a replica that never calls this counts as verified.
+     */
+    default void setVerified(boolean isVerified) {
+        // Nobody decides.
+    }
+
+    /**
      * Subscribes a self-electing replica to its desired state, instead of {@link #join}. Call once
      * per incarnation.
      */
@@ -93,6 +103,16 @@ public interface Mastership {
      */
     default boolean handOver() {
         return false;
+    }
+
+    /**
+     * Starts a hand-over to an in-sync replica that has all of this master's records and more. A
+     * decision reports success; otherwise this master resumes after two seconds. Idempotent.
+     *
+     * @param common the last frame that both logs have; this log must have no record after it
+     */
+    default void yieldTo(GroupDecision expected, NodeId successor, LogEnd common) {
+        // Nobody decides.
     }
 
     /**

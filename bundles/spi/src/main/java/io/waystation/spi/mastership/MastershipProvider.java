@@ -28,6 +28,14 @@ public interface MastershipProvider {
             Map<String, String> ownOptions);
 
     /**
+     * Reports that this node's replica has stopped or cannot be opened, so that no election waits
+     * for it. It holds until the next {@link #open} of that group. Never blocks.
+     */
+    default void reportUnavailable(GroupName group) {
+        // Nobody decides.
+    }
+
+    /**
      * Subscribes to differences between this node's actual and desired replicas. Each is repeated
      * about once a second until it is resolved. Call once.
      *

@@ -4,7 +4,8 @@ package io.waystation.spi.mastership;
  * Identifies a replica's data, to detect that it may have been lost.
  *
  * @param replicaId random, created with the data directory
- * @param diskId identifies the volume of that directory
+ * @param diskId identifies the volume of that directory; it may change if the replica {@linkplain
+ *     Mastership#setVerified is verified}
  * @param bootId identifies the operating system's boot
  * @param stoppedCleanly whether the previous incarnation shut down cleanly
  * @param forcesToDevice whether it fsyncs before acknowledging (flush {@code sync})

@@ -37,6 +37,10 @@ final class Follower {
 
     /** The slave begins anew. */
     void greet(long newSession, long newRegistration) {
+        if (newRegistration != registration) {
+            // A restarted slave may have less than it acknowledged.
+            durableIndex = 0;
+        }
         session = newSession;
         registration = newRegistration;
         isFollowing = false;

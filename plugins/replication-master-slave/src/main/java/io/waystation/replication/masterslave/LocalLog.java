@@ -2,6 +2,7 @@ package io.waystation.replication.masterslave;
 
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
@@ -9,6 +10,8 @@ import io.waystation.spi.log.MessageLog;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.LongStream;
 
 /**
  * This replica's log: how far it is durable, and where its terms begin. For the group's executor,
@@ -17,14 +20,18 @@ import java.util.List;
 final class LocalLog {
     private final MessageLog log;
     private final Runnable whenDurable;
+    private final Runnable whenVerified;
+    private boolean isVerified;
     private long durableIndex;
     private int cuts;
     private boolean isAsked;
 
     /**
      * @param whenDurable called on any thread when {@link #durableIndex} has grown
+     * @param whenVerified called when this log first has all that a master has committed
      */
-    LocalLog(MessageLog log, Runnable whenDurable) {
+    LocalLog(MessageLog log, Runnable whenDurable, Runnable whenVerified) {
+        this.whenVerified = whenVerified;
         this.log = log;
         this.whenDurable = whenDurable;
     }
@@ -35,6 +42,42 @@ final class LocalLog {
 
     long lastIndex() {
         return log.bounds().lastIndex();
+    }
+
+    /** Whether this log has had all committed frames since it was opened; it may be an old copy. */
+    boolean isVerified() {
+        return isVerified;
+    }
+
+    void markVerified() {
+        if (!isVerified) {
+            isVerified = true;
+            whenVerified.run();
+        }
+    }
+
+    /**
+     * Returns the checksum of the record that ends at a position, if it is at or before an index; 0
+     * at the start of the log.
+     */
+    OptionalInt crcOfRecordEndingAt(long position, long indexMax) {
+        if (position == 0) {
+            return OptionalInt.of(0);
+        }
+        long index = log.indexOf(position - 1);
+        LogFrame frame = index < 0 || index > indexMax ? null : log.read(index);
+        BatchRecord record = frame == null ? null : BatchRecord.of(frame.payload());
+        return record == null || record.endPosition() != position
+                ? OptionalInt.empty()
+                : OptionalInt.of(record.crc());
+    }
+
+    /** Whether a retained frame after one index and up to another is a record. */
+    boolean hasRecord(long afterIndex, long throughIndex) {
+        long first = Math.max(afterIndex + 1, bounds().firstIndex());
+        return LongStream.rangeClosed(first, throughIndex)
+                .mapToObj(log::read)
+                .anyMatch(frame -> frame != null && frame.kind() == FrameKind.RECORD);
     }
 
     /** Store time of the last record; 0 without one. */

@@ -1,10 +1,10 @@
 package io.waystation.replication.masterslave;
 
+import io.waystation.replication.masterslave.Message.Accept;
 import io.waystation.replication.masterslave.Message.Ack;
 import io.waystation.replication.masterslave.Message.Append;
 import io.waystation.replication.masterslave.Message.Follow;
 import io.waystation.replication.masterslave.Message.Hello;
-import io.waystation.replication.masterslave.Message.Invite;
 import io.waystation.replication.masterslave.Message.Probe;
 import io.waystation.replication.masterslave.Message.Rebuild;
 import io.waystation.spi.NodeId;
@@ -46,6 +46,7 @@ final class MasterRole implements Role {
     private final Term term;
     private final InSyncSet inSync;
     private final LagWatch lag;
+    private final LateReplicas late;
     private final Map<NodeId, Follower> followers = new TreeMap<>();
 
     /** Of the last frame that starts the term. */
@@ -76,6 +77,7 @@ final class MasterRole implements Role {
         this.term = election.term();
         this.inSync = new InSyncSet(context.ports().mastership(), election);
         this.lag = new LagWatch(lagMaxNs());
+        this.late = new LateReplicas(context, log, inSync);
         gone.forEach(node -> follower(node).disconnect());
     }
 
@@ -89,17 +91,16 @@ final class MasterRole implements Role {
 
     @Override
     public void start() {
+        late.inviteAll();
         startTerm();
-        for (NodeId node : inSync.confirmed().members().keySet()) {
-            if (!node.equals(context.node())) {
-                send(node, new Invite(term, 0));
-            }
-        }
         reconsider();
     }
 
     /** The log as it is commits when these first frames of the term do. */
     private void startTerm() {
+        if (startIndex != NOT_STARTED || late.delaysStart()) {
+            return;
+        }
         try {
             List<LogFrame> first = TermStart.write(context, log, inSync.confirmed());
             startIndex = first.getLast().index();
@@ -115,7 +116,7 @@ final class MasterRole implements Role {
      * @throws WaystationException ({@code RETRY}) when the promise could not be held
      */
     void checkWritable(Term inTerm) {
-        if (!isRuling || !inTerm.equals(term)) {
+        if (!isRuling || !inTerm.equals(term) || late.isYielding()) {
             throw new WaystationException(Category.RETRY, "Not master in term " + inTerm);
         }
         checkQuorum(inSync.confirmed().inSync());
@@ -153,6 +154,7 @@ final class MasterRole implements Role {
     void decided(GroupDecision decision) {
         boolean wasEnough = refusal(inSync.confirmed().inSync()) == null;
         inSync.confirm(decision);
+        late.update();
         followers.keySet().retainAll(decision.members().keySet());
         quorum = WriteQuorum.of(context.ports().options(), decision);
         answers.change(ownPromise.unlessNamed(decision), log.lastIndex());
@@ -177,6 +179,7 @@ final class MasterRole implements Role {
         } else if (follower.isInSession(message.session())) {
             switch (message) {
                 case Follow follow when !follower.isFollowing() -> followed(follower, follow);
+                case Accept accept -> late.accepted(follower);
                 case Ack ack when follower.isFollowing() -> acknowledged(follower, ack);
                 default -> {}
             }
@@ -196,9 +199,8 @@ final class MasterRole implements Role {
 
     @Override
     public void tick() {
-        if (startIndex == NOT_STARTED) {
-            startTerm();
-        }
+        late.update();
+        startTerm();
         lag.mark(context.environment().clock().monotonicNs(), log.lastIndex());
         inSync.ask();
         reconsider();
@@ -215,6 +217,7 @@ final class MasterRole implements Role {
     @Override
     public void leave() {
         hasLeft = true;
+        late.close();
         updateZoneAlarm();
         if (isRuling) {
             context.listener().onSlave(term, null);
@@ -245,7 +248,7 @@ final class MasterRole implements Role {
         if (there == null || isGone(index + 1)) {
             send(follower.node(), new Rebuild(term, hello.session()));
         } else {
-            send(follower.node(), new Probe(term, hello.session(), index, there));
+            late.respond(follower, hello, new Probe(term, hello.session(), index, there));
         }
     }
 
@@ -256,6 +259,8 @@ final class MasterRole implements Role {
 
     private void followed(Follower follower, Follow follow) {
         follower.follow(follow.index(), follow.durableIndex());
+        late.followed(follower.node());
+        startTerm();
         pump(follower);
         advance();
     }
@@ -335,7 +340,7 @@ final class MasterRole implements Role {
 
     /** Proposes another set when there is one that is better. */
     private void reconsider() {
-        if (inSync.isChanging() || hasLeft) {
+        if (inSync.isChanging() || hasLeft || late.isYielding()) {
             return;
         }
         Set<NodeId> next = new TreeSet<>(inSync.confirmed().inSync());
@@ -417,6 +422,7 @@ final class MasterRole implements Role {
             context.listener().onCommitted(index);
             if (!isRuling) {
                 isRuling = true;
+                log.markVerified();
                 context.listener().onMaster(term);
                 updateZoneAlarm();
             }

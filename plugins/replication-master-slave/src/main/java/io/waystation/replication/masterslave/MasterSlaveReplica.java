@@ -43,12 +43,17 @@ final class MasterSlaveReplica implements Replica {
     MasterSlaveReplica(ReplicaContext context, Promise promise) {
         this.context = context;
         this.promise = promise;
-        this.log = new LocalLog(context.log(), this::durableSomewhere);
+        this.log =
+                new LocalLog(
+                        context.log(),
+                        this::durableSomewhere,
+                        () -> context.ports().mastership().setVerified(true));
     }
 
     @Override
     public void start() {
         log.askForDurability();
+        context.ports().mastership().setVerified(false);
         context.ports().mastership().join(LogEnd.of(log.bounds()), this::decidedSomewhere);
         nextTick = context.executor().schedule(TICK_NS, this::tick);
     }

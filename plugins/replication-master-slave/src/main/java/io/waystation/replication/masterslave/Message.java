@@ -23,15 +23,20 @@ import java.util.List;
  *    PROBE      ------------------>          "there mine has that term": as often as needed,
  *               <------------------  HELLO   "mine has another: how about there?"
  *               <------------------  FOLLOW  "the same here; I have cut off what was behind"
+ *    OFFER      ------------------>          a PROBE from a master without later records
+ *               <------------------  ACCEPT  "I have those and more: make me master"
  *    REBUILD    ------------------>          "what you lack I keep no longer", at any time
  *    APPEND     ------------------>          frames behind that, without a gap
  *               <------------------  ACK     durable up to here
  * </pre>
+ *
+ * <p>A slave of an earlier release drops an OFFER and repeats its HELLO until it gets a PROBE.
  */
 sealed interface Message {
     byte VERSION = 1;
     int HEADER_LENGTH = 2 + 2 * Long.BYTES;
     int FRAME_HEADER_LENGTH = Long.BYTES + 1 + Integer.BYTES;
+    int OFFER_LENGTH = 3 * Long.BYTES + Integer.BYTES + 1;
 
     Term term();
 
@@ -50,6 +55,29 @@ sealed interface Message {
 
     /** The master's log has a frame of this term at this index, at or before what was greeted. */
     record Probe(Term term, long session, long index, Term indexTerm) implements Message {}
+
+    /**
+     * A probe, and an offer to hand over to a slave that has all of the master's records and more.
+     *
+     * @param position the end of the master's last record, which is at or before the probed index
+     * @param crc the checksum of that record; 0 without one
+     * @param isStarted whether the master has written frames after the probed index; it then needs
+     *     a rebuild, so only committed records justify the hand-over
+     */
+    record Offer(Probe probe, long position, int crc, boolean isStarted) implements Message {
+        @Override
+        public Term term() {
+            return probe.term();
+        }
+
+        @Override
+        public long session() {
+            return probe.session();
+        }
+    }
+
+    /** The slave accepts the offer of this session. */
+    record Accept(Term term, long session) implements Message {}
 
     /** The master no longer keeps the frames that the slave lacks. */
     record Rebuild(Term term, long session) implements Message {}
@@ -90,6 +118,15 @@ sealed interface Message {
             case Append append -> encode(append);
             case Ack ack -> begin(ack, 5, Long.BYTES).putLong(ack.durableIndex).flip();
             case Rebuild rebuild -> begin(rebuild, 6, 0).flip();
+            case Offer offer ->
+                    begin(offer, 7, OFFER_LENGTH)
+                            .putLong(offer.probe.index)
+                            .putLong(offer.probe.indexTerm.value())
+                            .putLong(offer.position)
+                            .putInt(offer.crc)
+                            .put((byte) (offer.isStarted ? 1 : 0))
+                            .flip();
+            case Accept accept -> begin(accept, 8, 0).flip();
         };
     }
 
@@ -134,11 +171,12 @@ sealed interface Message {
         long session = in.getLong();
         int rest =
                 switch (kind) {
-                    case 0, 6 -> 0;
+                    case 0, 6, 8 -> 0;
                     case 1 -> 3 * Long.BYTES;
                     case 2, 3 -> 2 * Long.BYTES;
                     case 4 -> 2 * Long.BYTES + Integer.BYTES;
                     case 5 -> Long.BYTES;
+                    case 7 -> OFFER_LENGTH;
                     default ->
                             throw new WaystationException(
                                     Category.ERROR, "A message of kind " + kind);
@@ -151,6 +189,13 @@ sealed interface Message {
             case 3 -> new Follow(term, session, in.getLong(), in.getLong());
             case 4 -> decodeAppend(term, session, in);
             case 6 -> new Rebuild(term, session);
+            case 7 ->
+                    new Offer(
+                            new Probe(term, session, in.getLong(), term(in)),
+                            in.getLong(),
+                            in.getInt(),
+                            in.get() != 0);
+            case 8 -> new Accept(term, session);
             default -> new Ack(term, session, in.getLong());
         };
     }

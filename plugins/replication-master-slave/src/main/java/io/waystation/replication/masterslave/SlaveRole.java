@@ -1,10 +1,12 @@
 package io.waystation.replication.masterslave;
 
+import io.waystation.replication.masterslave.Message.Accept;
 import io.waystation.replication.masterslave.Message.Ack;
 import io.waystation.replication.masterslave.Message.Append;
 import io.waystation.replication.masterslave.Message.Follow;
 import io.waystation.replication.masterslave.Message.Hello;
 import io.waystation.replication.masterslave.Message.Invite;
+import io.waystation.replication.masterslave.Message.Offer;
 import io.waystation.replication.masterslave.Message.Probe;
 import io.waystation.replication.masterslave.Message.Rebuild;
 import io.waystation.spi.NodeId;
@@ -12,16 +14,20 @@ import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.replication.RecoveryAlarms;
 import io.waystation.spi.replication.ReplicaContext;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
 /** Follows one master in one term. For the group's executor. */
 final class SlaveRole implements Role {
     /** Without an answer for so long it begins anew. */
     private static final long SILENCE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long UNKNOWN = Long.MAX_VALUE;
 
     private final ReplicaContext context;
     private final LocalLog log;
@@ -35,6 +41,9 @@ final class SlaveRole implements Role {
     private long heardNs;
     private long committedByMaster;
     private boolean isFlushQueued;
+
+    /** The master's first commit index in this session; with it, this log is verified. */
+    private long indexToVerify = UNKNOWN;
 
     private enum State {
         /** Looks for the point where the logs part. */
@@ -84,6 +93,7 @@ final class SlaveRole implements Role {
             heardNs = nowNs();
             switch (message) {
                 case Probe probe when state == State.ASKING -> compare(probe);
+                case Offer offer when state == State.ASKING -> consider(offer);
                 case Append append when state == State.FOLLOWING -> take(append);
                 case Rebuild rebuild -> context.listener().onRebuild(master);
                 default -> {}
@@ -129,6 +139,7 @@ final class SlaveRole implements Role {
         }
         state = State.ASKING;
         received.clear();
+        indexToVerify = UNKNOWN;
         session = context.environment().random().nextLong();
         heardNs = nowNs();
         greet(log.lastIndex());
@@ -138,8 +149,23 @@ final class SlaveRole implements Role {
         Term there = log.termAt(index);
         if (there != null) {
             send(new Hello(term, session, registration, index, there));
-        } else if (!isOverruled() || keep(index)) {
+        } else if (keep(Math.max(index, log.bounds().firstIndex() - 1))) {
             giveUp(index);
+        }
+    }
+
+    /** The checksum proves that the master's records are these, whatever the terms say. */
+    private void consider(Offer offer) {
+        Probe probe = offer.probe();
+        long through = offer.isStarted() ? log.appliedIndex() : log.lastIndex();
+        if (probe.indexTerm().equals(log.termAt(probe.index()))
+                && log.durableIndex() >= probe.index()
+                && log.crcOfRecordEndingAt(offer.position(), probe.index())
+                        .equals(OptionalInt.of(offer.crc()))
+                && log.hasRecord(probe.index(), through)) {
+            send(new Accept(term, session));
+        } else {
+            compare(probe);
         }
     }
 
@@ -181,15 +207,8 @@ final class SlaveRole implements Role {
 
     /** What was committed here cannot be cut off: only other data can take its place. */
     private void giveUp(long index) {
-        if (!isOverruled()) {
-            throw new WaystationException(
-                    Category.FATAL,
-                    "The log of node "
-                            + master
-                            + " diverges from this replica's committed log at frame "
-                            + index
-                            + ". This replica's data is from another group or time: move its"
-                            + " directory aside, and it will be rebuilt");
+        if (!isOverruled() && log.hasRecord(index, log.appliedIndex())) {
+            context.listener().alarms().raise(RecoveryAlarms.ahead(context.node(), master));
         }
         state = State.OVERRULED;
         context.listener().onRebuild(master);
@@ -206,6 +225,9 @@ final class SlaveRole implements Role {
             return;
         }
         committedByMaster = Math.max(committedByMaster, append.committedIndex());
+        if (indexToVerify == UNKNOWN && append.committedIndex() > 0) {
+            indexToVerify = append.committedIndex();
+        }
         received.addAll(append.frames());
         if (append.frames().isEmpty()) {
             acknowledge();
@@ -243,6 +265,9 @@ final class SlaveRole implements Role {
     }
 
     private void commit() {
+        if (log.durableIndex() >= indexToVerify) {
+            log.markVerified();
+        }
         context.listener().onCommitted(Math.min(committedByMaster, log.durableIndex()));
     }
 

@@ -19,6 +19,7 @@ import io.waystation.spi.log.LogFrame;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -46,13 +47,32 @@ class MessageTest {
                                             FrameKind.CONFIGURATION,
                                             ByteBuffer.wrap(new byte[] {1, 2, 3})))),
                     new Ack(TERM, SESSION, 5),
-                    new Rebuild(TERM, SESSION));
+                    new Rebuild(TERM, SESSION),
+                    new Message.Offer(new Probe(TERM, SESSION, 5, Term.NONE), 6, -7, true),
+                    new Message.Accept(TERM, SESSION));
 
     @Test
     void readsWhatItWrites() {
         for (Message message : ALL) {
             assertEquals(message, Message.decode(message.encode()));
         }
+    }
+
+    @Test
+    void keepsTheBytesOfAnOfferAndItsAcceptance() {
+        assertEquals(
+                "0107"
+                        + "0001000200000003"
+                        + "fffffffffffffff9"
+                        + "0000000000000005"
+                        + "0000000000000000"
+                        + "0000000000000006"
+                        + "fffffff9"
+                        + "01",
+                HexFormat.of().formatHex(ALL.get(ALL.size() - 2).encode().array()));
+        assertEquals(
+                "0108" + "0001000200000003" + "fffffffffffffff9",
+                HexFormat.of().formatHex(ALL.getLast().encode().array()));
     }
 
     @Test
@@ -70,7 +90,7 @@ class MessageTest {
     void refusesOtherVersionsAndKinds() {
         ByteBuffer version = new Invite(TERM, SESSION).encode().put(0, (byte) 2);
         assertThrows(WaystationException.class, () -> Message.decode(version));
-        ByteBuffer kind = new Invite(TERM, SESSION).encode().put(1, (byte) 7);
+        ByteBuffer kind = new Invite(TERM, SESSION).encode().put(1, (byte) 9);
         assertThrows(WaystationException.class, () -> Message.decode(kind));
     }
 
@@ -81,7 +101,7 @@ class MessageTest {
         for (int i = 0; i < 10_000; i++) {
             random.nextBytes(noise);
             noise[0] = Message.VERSION;
-            noise[1] = (byte) random.nextInt(7);
+            noise[1] = (byte) random.nextInt(9);
             try {
                 Message.decode(ByteBuffer.wrap(noise));
             } catch (WaystationException e) {

@@ -11,11 +11,13 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.env.SerialExecutor.Scheduled;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.mastership.GroupWish;
 import io.waystation.spi.mastership.ReplicaEra;
 import io.waystation.spi.mastership.SelfElectedReplica;
+import io.waystation.spi.replication.RecoveryAlarms;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 
@@ -62,6 +64,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     private long ledNs;
 
     private Set<NodeId> inSync = Set.of();
+    private Set<NodeId> missing = Set.of();
 
     // Written by the Raft group, one call after another:
     private volatile long committed;
@@ -223,12 +226,28 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
                 others().forEach(node -> send(node, Kind.IS_MEMBER));
             }
         }
+        updateAlarms(open);
         zones.tick(committedAtTick);
         committedAtTick = committed;
         if (!now.equals(inSync)) {
             inSync = now;
             context.listener().onInSync(now);
         }
+    }
+
+    private void updateAlarms(RaftLog open) {
+        Set<NodeId> now = new TreeSet<>(open.missingAtElection());
+        if (!wanted.nodes().isEmpty()) {
+            now.retainAll(wanted.nodes());
+        }
+        ReplicaAlarms alarms = context.listener().alarms();
+        now.stream()
+                .filter(node -> !missing.contains(node))
+                .forEach(node -> alarms.raise(RecoveryAlarms.electedWithout(node)));
+        missing.stream()
+                .filter(node -> !now.contains(node))
+                .forEach(node -> alarms.clear(RecoveryAlarms.ELECTED_WITHOUT, node.value()));
+        missing = now;
     }
 
     // --- from the controller
@@ -310,6 +329,11 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     @Override
     public void behind(NodeId leader) {
         context.listener().onRebuild(leader);
+    }
+
+    @Override
+    public void ahead(NodeId leader) {
+        context.listener().alarms().raise(RecoveryAlarms.ahead(context.node(), leader));
     }
 
     @Override

@@ -69,6 +69,11 @@ public final class SimulatedMastership implements MastershipProvider, NodePorts 
         return replica == null ? null : replica.latest;
     }
 
+    /** Whether the replica has reported that it caught up with a master. */
+    public boolean isVerified() {
+        return replica != null && replica.isVerified;
+    }
+
     /** The configuration document, as an operator at this node has it. */
     public ConfigurationDocument configuration() {
         return real.configuration();
@@ -106,6 +111,7 @@ public final class SimulatedMastership implements MastershipProvider, NodePorts 
         private final Mastership ofNode;
         private @Nullable GroupDecision latest;
         private boolean hasLeft;
+        private boolean isVerified;
 
         Replica(Mastership ofNode) {
             this.ofNode = ofNode;
@@ -141,6 +147,17 @@ public final class SimulatedMastership implements MastershipProvider, NodePorts 
         @Override
         public boolean covers(Term term, long position) {
             return ofNode.covers(term, position);
+        }
+
+        @Override
+        public void setVerified(boolean isVerified) {
+            this.isVerified = isVerified;
+            ofNode.setVerified(isVerified);
+        }
+
+        @Override
+        public void yieldTo(GroupDecision expected, NodeId successor, LogEnd common) {
+            ofNode.yieldTo(expected, successor, common);
         }
 
         @Override

@@ -52,6 +52,11 @@ public final class SimulatedStores implements GroupStoreProvider {
         Check.that(gone == null || !gone.isOpen, "%s is wiped while it is open", folder);
     }
 
+    /** Copies a disk as it is now, replacing an earlier copy. */
+    public void copy(Path from, Path to) {
+        disks.put(to, disks.getOrDefault(from, new SimulatedDisk()).snapshot());
+    }
+
     /** The term of a frame that a crash would leave; null when it may leave none at this index. */
     public @Nullable Term durableTerm(Path folder, long index) {
         SimulatedDisk disk = disks.get(folder);

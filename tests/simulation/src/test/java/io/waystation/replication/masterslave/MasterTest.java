@@ -76,6 +76,7 @@ class MasterTest {
         assertEquals(new Rebuild(TERM_3, 7), master.sent.getLast());
         master.receive(B, new Hello(TERM_3, 8, 2, 50, TERM_1));
         assertEquals(new Rebuild(TERM_3, 8), master.sent.getLast());
+        master.pass(1_100);
         master.receive(B, new Hello(TERM_3, 9, 2, 100, TERM_3));
         assertEquals(new Probe(TERM_3, 9, 100, TERM_3), master.sent.getLast());
     }
@@ -229,6 +230,7 @@ class MasterTest {
     @Test
     void showsASlaveWhereTheLogsMayPart() {
         ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+        master.propose(TERM_3);
         master.receive(C, new Hello(TERM_3, 7, 3, 9, TERM_2));
         assertEquals(new Probe(TERM_3, 7, 2, TERM_2), master.sent.getLast());
         master.receive(C, new Hello(TERM_3, 7, 3, 1, TERM_1));

@@ -10,6 +10,7 @@ import io.waystation.controller.LeaseTimes;
 import io.waystation.controller.MasterLease;
 import io.waystation.controller.MasterLease.Moment;
 import io.waystation.controller.Reaches;
+import io.waystation.controller.RecoveryWait;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.VoterPromises;
 import io.waystation.spi.GroupName;
@@ -49,6 +50,9 @@ import java.util.function.Supplier;
  * node can be cut off from it.
  */
 final class OneVoter implements AutoCloseable {
+    /** The value of {@code controller.recoveryWaitMs} in these tests. */
+    static final long RECOVERY_WAIT_MS = 2_000;
+
     private static final NodeId SELF = new NodeId("voter");
 
     /**
@@ -68,6 +72,8 @@ final class OneVoter implements AutoCloseable {
     private final AtomicLong aheadNs = new AtomicLong();
 
     private final ElectionWatch watch = new ElectionWatch(1);
+    private RecoveryWait recovery =
+            new RecoveryWait(TimeUnit.MILLISECONDS.toNanos(RECOVERY_WAIT_MS));
     private final Set<NodeId> cutOff = new HashSet<>();
     private final Map<NodeId, Life> lives = new HashMap<>();
     private final Map<NodeId, SelfElectedReplica> selfElected = new ConcurrentHashMap<>();
@@ -260,17 +266,40 @@ final class OneVoter implements AutoCloseable {
         long now = System.nanoTime();
         long leaseNow = leaseClockNs();
         Set<NodeId> over = promises.hasRunOut(group.group(), leaseNow) ? Set.of(SELF) : Set.of();
-        ElectionWatch.Step step =
-                watch.next(group, new ElectionWatch.Heard(over, Set.of(), ends(now)));
+        ElectionWatch.Step step = next(group, over, Set.of(), now);
         if (step instanceof ElectionWatch.AskToAgree ask
                 && promises.agree(group, ask.version(), leaseNow)) {
-            step = watch.next(group, new ElectionWatch.Heard(over, Set.of(SELF), ends(now)));
+            step = next(group, over, Set.of(SELF), now);
         }
         if (step instanceof ElectionWatch.Submit submit) {
             apply(submit.command());
             promise(group.group(), leaseNow);
         }
         Optional.ofNullable(Reaches.due(group(), ends(now))).ifPresent(this::apply);
+    }
+
+    private ElectionWatch.Step next(
+            GroupRecord group, Set<NodeId> runOut, Set<NodeId> agreed, long now) {
+        Map<NodeId, Long> unverified = new HashMap<>();
+        lives.forEach(
+                (node, life) -> {
+                    if (!life.isVerified) {
+                        unverified.put(node, life.openedNs);
+                    }
+                });
+        Map<NodeId, LogEnd> ends = ends(now);
+        unverified.keySet().retainAll(ends.keySet());
+        return recovery.next(
+                watch,
+                group,
+                new ElectionWatch.Heard(runOut, agreed, ends),
+                new RecoveryWait.Reports(unverified, Set.of()),
+                now);
+    }
+
+    /** Sets {@code controller.recoveryWaitMs}. */
+    void recoveryWaitMs(long waitMs) {
+        thread.execute(() -> recovery = new RecoveryWait(TimeUnit.MILLISECONDS.toNanos(waitMs)));
     }
 
     /** Whoever is elected keeps its office however late its first beat comes. */
@@ -309,6 +338,8 @@ final class OneVoter implements AutoCloseable {
         private long beats;
         private long heardNs = Long.MIN_VALUE / 2;
         private volatile boolean hasLeft;
+        private volatile boolean isVerified = true;
+        private final long openedNs = System.nanoTime();
 
         Life(GroupName group, NodeId node, ReplicaIdentity identity, Supplier<LogEnd> logEnd) {
             this.group = group;
@@ -324,6 +355,26 @@ final class OneVoter implements AutoCloseable {
             var unused =
                     thread.scheduleWithFixedDelay(
                             this::beat, 0, TIMES.beatNs() / 2, TimeUnit.NANOSECONDS);
+        }
+
+        @Override
+        public void setVerified(boolean verified) {
+            isVerified = verified;
+        }
+
+        @Override
+        public void yieldTo(GroupDecision expected, NodeId candidate, LogEnd common) {
+            resignedVersion = expected.version();
+            thread.execute(
+                    () ->
+                            handOver =
+                                    new GroupCommand.HandOver(
+                                            group,
+                                            node,
+                                            expected.term(),
+                                            expected.version(),
+                                            candidate,
+                                            common));
         }
 
         @Override

@@ -169,7 +169,10 @@ class ReplicatedBrokersTest {
 
     static ReplicationStrategy raft(NodeTransport transport) {
         return new RaftStrategy(
-                new SofaRaftGroups(transport, new LmdbGroupStoreProvider(Map.of())));
+                new SofaRaftGroups(
+                        transport,
+                        new LmdbGroupStoreProvider(Map.of()),
+                        OneVoter.RECOVERY_WAIT_MS));
     }
 
     @Test

@@ -49,7 +49,8 @@ final class UncleanElectionTest {
     /** It votes, has no replica, and never dies. */
     private static final String WITNESS = "n3";
 
-    private final ThreeNodes nodes = new ThreeNodes("async", Map.of());
+    private final ThreeNodes nodes =
+            new ThreeNodes("async", Map.of("controller.recoveryWaitMs", "2000"));
 
     @BeforeEach
     void start() {

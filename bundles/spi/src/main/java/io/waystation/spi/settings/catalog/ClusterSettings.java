@@ -7,6 +7,7 @@ import io.waystation.spi.settings.ValueType.Names;
 import io.waystation.spi.settings.ValueType.Nodes;
 import io.waystation.spi.settings.ValueType.Port;
 import io.waystation.spi.settings.ValueType.Secret;
+import io.waystation.spi.settings.ValueType.Whole;
 
 import java.util.List;
 
@@ -66,6 +67,14 @@ final class ClusterSettings {
                                 + " five of cluster.nodes. Change them later with 'waystation"
                                 + " voter'. If empty, the first five, three or one of cluster.nodes"
                                 + " are used."),
+                    Setting.node(
+                            "controller.recoveryWaitMs",
+                            new Whole(0, 3_600_000),
+                            30_000,
+                            "How long an election among restarted replicas or voters waits for"
+                                + " those that are still missing, in case a disk has returned with"
+                                + " older data. After that, the longest log that has reported wins."
+                                + " An ordinary failover does not wait. 0 disables the wait."),
                     Setting.node(
                             "transport.port",
                             new Port(),

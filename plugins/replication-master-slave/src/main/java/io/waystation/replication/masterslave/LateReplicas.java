@@ -1,0 +1,194 @@
+package io.waystation.replication.masterslave;
+
+import io.waystation.replication.masterslave.Message.Hello;
+import io.waystation.replication.masterslave.Message.Invite;
+import io.waystation.replication.masterslave.Message.Offer;
+import io.waystation.replication.masterslave.Message.Probe;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+import io.waystation.spi.mastership.GroupDecision;
+import io.waystation.spi.mastership.LogEnd;
+import io.waystation.spi.replication.RecoveryAlarms;
+import io.waystation.spi.replication.ReplicaContext;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A master's handling of replicas that its election did not consider. The master may have started
+ * from an older disk, so it hands over to a replica that has all of its records and more. For the
+ * group's executor.
+ */
+final class LateReplicas {
+    /** How long a restarted master waits for connected replicas before it writes. */
+    private static final long START_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How long a replica gets offers instead of probes; earlier releases do not respond. */
+    private static final long OFFER_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long YIELD_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private final ReplicaContext context;
+    private final LocalLog log;
+    private final InSyncSet inSync;
+    private final Term term;
+    private final long electedNs;
+
+    /** Connected replicas outside the in-sync set that a restarted master has not compared yet. */
+    private final Set<NodeId> uncompared = new TreeSet<>();
+
+    /** In-sync replicas that the election has waited for in vain. */
+    private final Set<NodeId> missing = new TreeSet<>();
+
+    private final Map<NodeId, Offered> offers = new HashMap<>();
+    private @Nullable Successor successor;
+    private boolean hasRaisedAlarms;
+
+    /** The last offer to a replica, and the time of the first one to that incarnation. */
+    private record Offered(Offer offer, long registration, long firstNs) {}
+
+    private record Successor(NodeId node, long registration, LogEnd common, long sinceNs) {}
+
+    LateReplicas(ReplicaContext context, LocalLog log, InSyncSet inSync) {
+        this.context = context;
+        this.log = log;
+        this.inSync = inSync;
+        this.term = inSync.confirmed().term();
+        this.electedNs = nowNs();
+        if (!log.isVerified() && term.hasSkippedSince(log.bounds().lastTerm())) {
+            missing.addAll(inSync.confirmed().inSync());
+            missing.remove(context.node());
+        }
+    }
+
+    /** Announces this master to the other members. */
+    void inviteAll() {
+        // The first election and an unclean one have already considered every log.
+        boolean mayBeStale =
+                !log.isVerified()
+                        && log.lastIndex() > 0
+                        && term.hasSameGeneration(log.bounds().lastTerm());
+        for (NodeId node : inSync.confirmed().members().keySet()) {
+            if (!node.equals(context.node())
+                    && send(node, new Invite(term, 0))
+                    && mayBeStale
+                    && !inSync.contains(node)) {
+                uncompared.add(node);
+            }
+        }
+    }
+
+    /** Whether the term's first frame must wait; before it, a hand-over needs no rebuild. */
+    boolean delaysStart() {
+        return isYielding() || (!uncompared.isEmpty() && nowNs() - electedNs < START_DELAY_NS);
+    }
+
+    /** Whether a hand-over is in progress, during which no record may be written. */
+    boolean isYielding() {
+        return successor != null;
+    }
+
+    /** Responds to a greeting with the probe, or with an offer if the replica may be ahead. */
+    void respond(Follower follower, Hello hello, Probe probe) {
+        if (successor != null && successor.node().equals(follower.node())) {
+            return;
+        }
+        Offered before = offers.get(follower.node());
+        long firstNs =
+                before != null && before.registration() == hello.registration()
+                        ? before.firstNs()
+                        : nowNs();
+        Offer offer = nowNs() - firstNs < OFFER_NS ? offer(hello, probe) : null;
+        if (offer != null) {
+            offers.put(follower.node(), new Offered(offer, hello.registration(), firstNs));
+        }
+        send(follower.node(), offer == null ? probe : offer);
+    }
+
+    private @Nullable Offer offer(Hello hello, Probe probe) {
+        // Records of an earlier generation were discarded on purpose.
+        if (hello.index() <= probe.index() || !term.hasSameGeneration(hello.indexTerm())) {
+            return null;
+        }
+        long position = log.bounds().endPosition();
+        OptionalInt crc = log.crcOfRecordEndingAt(position, probe.index());
+        return crc.isEmpty()
+                ? null
+                : new Offer(probe, position, crc.getAsInt(), log.lastIndex() > probe.index());
+    }
+
+    /** Starts the hand-over, unless something was written since the offer. */
+    void accepted(Follower follower) {
+        Offered offered = offers.get(follower.node());
+        if (offered == null || isYielding()) {
+            return;
+        }
+        Offer offer = offered.offer();
+        Probe probe = offer.probe();
+        if (follower.isInSession(offer.session())
+                && offer.position() == log.bounds().endPosition()
+                && (offer.isStarted() || probe.index() == log.lastIndex())) {
+            LogEnd common = new LogEnd(probe.index(), probe.indexTerm(), offer.position());
+            successor = new Successor(follower.node(), offered.registration(), common, nowNs());
+            update();
+        }
+    }
+
+    /** A replica follows this master, so it has nothing that the master lacks. */
+    void followed(NodeId node) {
+        uncompared.remove(node);
+        if (missing.remove(node)) {
+            context.listener().alarms().clear(RecoveryAlarms.ELECTED_WITHOUT, node.value());
+        }
+    }
+
+    /** Continues a hand-over and updates the alarms. Call it after each decision and tick. */
+    void update() {
+        GroupDecision decision = inSync.confirmed();
+        List.copyOf(missing).stream()
+                .filter(node -> !decision.members().containsKey(node))
+                .forEach(this::followed);
+        // By then the replicas that did report are following.
+        if (!hasRaisedAlarms && nowNs() - electedNs >= START_DELAY_NS) {
+            hasRaisedAlarms = true;
+            missing.forEach(
+                    node -> context.listener().alarms().raise(RecoveryAlarms.electedWithout(node)));
+        }
+        if (successor != null) {
+            continueYield(decision, successor);
+        }
+    }
+
+    private void continueYield(GroupDecision decision, Successor next) {
+        if (decision.registration(next.node()) != next.registration()
+                || nowNs() - next.sinceNs() >= YIELD_NS) {
+            successor = null;
+        } else if (inSync.contains(next.node())) {
+            context.ports().mastership().yieldTo(decision, next.node(), next.common());
+        } else if (!inSync.isChanging()) {
+            Set<NodeId> larger = new TreeSet<>(decision.inSync());
+            larger.add(next.node());
+            inSync.propose(larger);
+        }
+    }
+
+    /** Clears the alarms. */
+    void close() {
+        List.copyOf(missing).forEach(this::followed);
+    }
+
+    private boolean send(NodeId to, Message message) {
+        return context.ports().transport().send(to, message.encode());
+    }
+
+    private long nowNs() {
+        return context.environment().clock().monotonicNs();
+    }
+}

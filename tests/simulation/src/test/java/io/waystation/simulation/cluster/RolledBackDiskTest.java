@@ -1,0 +1,257 @@
+package io.waystation.simulation.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.group.GroupStatus.Role;
+import io.waystation.broker.node.Broker;
+import io.waystation.broker.replica.QuarantinedTail;
+import io.waystation.broker.replica.RetainedStores;
+import io.waystation.raft.engine.SofaRaftGroups;
+import io.waystation.replication.masterslave.AsyncStrategy;
+import io.waystation.replication.masterslave.SyncStrategy;
+import io.waystation.replication.raft.RaftStrategy;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.replication.RecoveryAlarms;
+import io.waystation.spi.replication.ReplicationStrategy;
+import io.waystation.spi.transport.NodeTransport;
+import io.waystation.store.lmdb.LmdbGroupStoreProvider;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The disk of n1 returns with an older copy of its data. */
+@SuppressWarnings("NullAway.Init") // Each test begins with start().
+class RolledBackDiskTest {
+    private static final String TOPIC = "T";
+    private static final NodeId N1 = ThreeBrokers.NODES.get(0);
+    private static final NodeId N2 = ThreeBrokers.NODES.get(1);
+    private static final NodeId N3 = ThreeBrokers.NODES.get(2);
+    private static final int MESSAGES = 20;
+    private static final long LONG_WAIT_MS = TimeUnit.HOURS.toMillis(1);
+    private static final long SHORT_WAIT_MS = 500;
+
+    /** Longer than an election takes under any strategy. */
+    private static final long ELECTION_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private final Map<Long, String> inCopy = new TreeMap<>();
+    private final Map<Long, String> all = new TreeMap<>();
+    @TempDir Path directory;
+    private ThreeBrokers brokers;
+    private GroupOperator operator;
+
+    @AfterEach
+    void close() {
+        brokers.close();
+    }
+
+    @Test
+    void theElectionWaitsForTheInSyncSet() throws Exception {
+        waitsForTheReplicaWithEveryMessage("sync");
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"async", "raft"})
+    void waitsForTheReplicaWithEveryMessage(String strategy) throws Exception {
+        start(strategy, LONG_WAIT_MS);
+        sendWithoutN2AndRollBack();
+
+        brokers.start(N1);
+        brokers.start(N2);
+        assertNoElection();
+        brokers.start(N3);
+
+        assertEquals(N3, brokers.awaitSettled());
+        assertAllHave(all);
+        assertEquals(0, brokers.quarantined(N3));
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "async", "raft"})
+    void aRolledBackMasterCatchesUpWhileTheOthersRun(String strategy) throws Exception {
+        start(strategy, LONG_WAIT_MS);
+        send("after the copy");
+        brokers.kill(N1);
+        rollBack();
+
+        brokers.start(N1);
+        brokers.awaitSettled();
+        assertAllHave(all);
+
+        // The restarted replica is verified now, so this failover does not wait.
+        operator.handOver(N2);
+        brokers.kill(N2);
+        send("after the failover");
+        operator.assertStored(brokers.awaitSettled(), TOPIC, all);
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "async", "raft"})
+    void aLateReplicaQuarantinesWhatTheNewMasterLacks(String strategy) throws Exception {
+        start(strategy, SHORT_WAIT_MS);
+        sendWithoutN2AndRollBack();
+        electWithoutN3();
+        Map<Long, String> expected = new TreeMap<>(inCopy);
+        expected.putAll(operator.send(TOPIC, "without n3", 3));
+
+        brokers.startPartitioned(N3);
+        Broker late = brokers.broker(N3);
+        brokers.heal(N3);
+        brokers.await("the rebuild", () -> brokers.broker(N3) != late);
+        brokers.awaitSettled();
+
+        assertAllHave(expected);
+        assertEquals(
+                MESSAGES,
+                brokers.quarantine(N3).list().stream()
+                        .mapToLong(QuarantinedTail::messages)
+                        .max()
+                        .orElse(0));
+        brokers.await("the end of the alarm", () -> !hasAlarmAboutN3(N1) && !hasAlarmAboutN3(N2));
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "async"})
+    void aLateReplicaBecomesMasterIfNothingWasWritten(String strategy) throws Exception {
+        start(strategy, SHORT_WAIT_MS);
+        sendWithoutN2AndRollBack();
+        electWithoutN3();
+
+        brokers.start(N3);
+        brokers.await("the hand-over", () -> brokers.status(N3).role() == Role.MASTER);
+        brokers.awaitSettled();
+
+        assertAllHave(all);
+        for (NodeId node : ThreeBrokers.NODES) {
+            assertEquals(0, brokers.quarantined(node));
+            assertEquals(List.of(), RetainedStores.beside(brokers.folder(node)).list());
+        }
+    }
+
+    @Test
+    void aLoneInSyncReplicaYieldsToALongerLogWithoutARebuild() throws Exception {
+        start("async", LONG_WAIT_MS);
+        send("after the copy");
+        brokers.kill(N2);
+        brokers.kill(N3);
+        brokers.awaitSettled();
+        brokers.kill(N1);
+        rollBack();
+
+        brokers.start(N2);
+        brokers.await("n2 to report", () -> !brokers.status(N2).inSync().isEmpty());
+        Broker rolledBack = brokers.start(N1);
+
+        assertEquals(N2, brokers.awaitSettled());
+        assertAllHave(all);
+        assertTrue(rolledBack == brokers.broker(N1), "n1 was rebuilt");
+    }
+
+    /** Sends to a group whose master is n1, and copies n1's data. */
+    private void start(String strategy, long waitMs) throws IOException {
+        brokers = new ThreeBrokers(directory, transport -> strategy(strategy, transport, waitMs));
+        operator = new GroupOperator(brokers);
+        brokers.controller().recoveryWaitMs(waitMs);
+        send("in the copy");
+        inCopy.putAll(all);
+        brokers.stop(N1);
+        copy(brokers.folder(N1), directory.resolve("copy"));
+        brokers.start(N1);
+        operator.handOver(N1);
+    }
+
+    private static ReplicationStrategy strategy(String name, NodeTransport transport, long waitMs) {
+        return switch (name) {
+            case "sync" -> new SyncStrategy();
+            case "async" -> new AsyncStrategy();
+            default ->
+                    new RaftStrategy(
+                            new SofaRaftGroups(
+                                    transport, new LmdbGroupStoreProvider(Map.of()), waitMs));
+        };
+    }
+
+    private void send(String prefix) {
+        all.putAll(operator.send(TOPIC, prefix, MESSAGES));
+        brokers.awaitEqual();
+    }
+
+    /** Afterwards all nodes are down, and only n3 has every message. */
+    private void sendWithoutN2AndRollBack() throws IOException {
+        brokers.kill(N2);
+        send("after the copy");
+        // At once, so that the in-sync set stays as it is.
+        brokers.controller().cut(N3);
+        brokers.kill(N1);
+        brokers.kill(N3);
+        rollBack();
+    }
+
+    private void rollBack() throws IOException {
+        brokers.wipe(N1);
+        copy(directory.resolve("copy"), brokers.folder(N1));
+    }
+
+    private void electWithoutN3() {
+        brokers.start(N1);
+        brokers.start(N2);
+        brokers.awaitSettled();
+        brokers.await("the alarm", () -> hasAlarmAboutN3(N1) || hasAlarmAboutN3(N2));
+    }
+
+    private boolean hasAlarmAboutN3(NodeId node) throws Exception {
+        try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
+            return client.alarms().stream()
+                    .anyMatch(
+                            alarm ->
+                                    alarm.kind().equals(RecoveryAlarms.ELECTED_WITHOUT)
+                                            && alarm.subject().equals(N3.value()));
+        }
+    }
+
+    private void assertNoElection() {
+        long sinceNs = System.nanoTime();
+        brokers.await(
+                "the time of an election",
+                () -> {
+                    assertFalse(
+                            brokers.there().stream()
+                                    .anyMatch(node -> brokers.status(node).role() == Role.MASTER),
+                            "a master was elected without n3");
+                    return System.nanoTime() - sinceNs > ELECTION_NS;
+                });
+    }
+
+    private void assertAllHave(Map<Long, String> expected) throws Exception {
+        brokers.awaitEqual();
+        for (NodeId node : brokers.there()) {
+            operator.assertStored(node, TOPIC, expected);
+        }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> paths = Files.walk(from)) {
+            for (Path path : paths.toList()) {
+                Files.copy(path, to.resolve(from.relativize(path)));
+            }
+        }
+    }
+}

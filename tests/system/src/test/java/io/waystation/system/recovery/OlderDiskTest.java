@@ -1,0 +1,160 @@
+package io.waystation.system.recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.SendReceipt;
+import io.waystation.client.Waystation;
+import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.system.client.ClientVersion;
+import io.waystation.system.client.PushConsumer;
+import io.waystation.system.client.PushOptions;
+import io.waystation.system.client.RocketClient;
+import io.waystation.system.drill.ThreeNodes;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+
+/** Nodes whose {@code data/} returns as an older copy, or on another volume. */
+@Tag("full")
+@Tag("recovery")
+@DisabledIfSystemProperty(named = "server", matches = "rocketmq", disabledReason = "own cluster")
+final class OlderDiskTest {
+    private static final String TOPIC = "Orders";
+    private static final int MESSAGES = 1_000;
+
+    /** So that a slow start of the third node is still within the wait. */
+    private static final Map<String, String> LONG_WAIT =
+            Map.of("controller.recoveryWaitMs", "600000");
+
+    private final Set<String> acknowledged = new TreeSet<>();
+
+    /**
+     * n2 misses the last messages, so neither the replicas nor the voters of n1 and n2 know of
+     * them.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "async", "raft"})
+    void anOlderCopyOfTheFirstNodeLosesNothing(String strategy, @TempDir Path copies)
+            throws Exception {
+        try (ThreeNodes nodes = new ThreeNodes(strategy, LONG_WAIT)) {
+            LocalCluster cluster = nodes.cluster();
+            Path data = nodes.home("n1").resolve("data");
+            nodes.start();
+            send(nodes, MESSAGES);
+            cluster.pause("n1");
+            copy(data, copies.resolve("n1"));
+            cluster.resume("n1");
+            cluster.awaitInSync(ThreeNodes.LIMIT);
+            send(nodes, MESSAGES / 2);
+            cluster.kill("n2");
+            send(nodes, MESSAGES / 2);
+            // Under async, a message is on both remaining replicas once it can be read.
+            assertAllReceived(nodes, "Before");
+            cluster.killAll();
+            Files.move(data, nodes.home("n1").resolve("lost"));
+            copy(copies.resolve("n1"), data);
+
+            cluster.start(List.of("n1"), ThreeNodes.LIMIT);
+            cluster.start(List.of("n2"), ThreeNodes.LIMIT);
+            Awaitility.await("no master without n3")
+                    .during(Duration.ofSeconds(5))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> cluster.status().master(ThreeNodes.GROUP).isEmpty());
+            nodes.start();
+
+            assertEquals("n3", nodes.master());
+            assertAllReceived(nodes, "After");
+        }
+    }
+
+    @Test
+    void dataOnNewVolumesStartsNormally(@TempDir(factory = InMemory.class) Path volume)
+            throws Exception {
+        try (ThreeNodes nodes = new ThreeNodes("sync", Map.of())) {
+            nodes.start();
+            send(nodes, 10);
+            nodes.cluster().stop();
+            for (String node : ThreeNodes.NAMES) {
+                Path data = nodes.home(node).resolve("data");
+                assertNotEquals(Files.getFileStore(data), Files.getFileStore(volume));
+                copy(data, volume.resolve(node));
+                Files.move(data, nodes.home(node).resolve("old-volume"));
+                Files.createSymbolicLink(data, volume.resolve(node));
+            }
+
+            nodes.start();
+
+            assertFalse(send(nodes, 1).offset() > acknowledged.size(), "an offset gap");
+            assertAllReceived(nodes, "Readers");
+        }
+    }
+
+    /** Returns the receipt of the last message. */
+    private SendReceipt send(ThreeNodes nodes, int count) {
+        int timeoutMs = (int) ThreeNodes.LIMIT.toMillis();
+        try (Waystation client = nodes.connect();
+                Producer producer =
+                        client.producer(ProducerOptions.group("P").timeoutMs(timeoutMs))) {
+            for (int left = count; ; left--) {
+                String body = "order " + acknowledged.size();
+                SendReceipt receipt = producer.send(Message.of(TOPIC, body));
+                acknowledged.add(body);
+                if (left == 1) {
+                    return receipt;
+                }
+            }
+        }
+    }
+
+    private void assertAllReceived(ThreeNodes nodes, String group) throws Exception {
+        Set<String> received = new ConcurrentSkipListSet<>();
+        String nameServer = nodes.cluster().nameServers().split(";", -1)[0];
+        try (RocketClient client = ClientVersion.V5_5_0.connect(nameServer);
+                PushConsumer _ =
+                        client.pushConsumer(
+                                PushOptions.of(group, TOPIC),
+                                message -> received.add(message.body()))) {
+            nodes.await("every acknowledged message", () -> received.containsAll(acknowledged));
+        }
+    }
+
+    private static void copy(Path from, Path to) throws Exception {
+        Process copy =
+                new ProcessBuilder("cp", "-a", "--sparse=always", from.toString(), to.toString())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+        assertEquals(0, copy.waitFor());
+    }
+
+    /** Creates the directory on another file system than the nodes' homes. */
+    static final class InMemory implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test)
+                throws IOException {
+            return Files.createTempDirectory(Path.of("/dev/shm"), "volume");
+        }
+    }
+}
