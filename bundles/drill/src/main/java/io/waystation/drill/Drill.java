@@ -188,6 +188,10 @@ public final class Drill {
             stall(node);
             return;
         }
+        if (fault.isOfDisk()) {
+            diskRound(fault, node);
+            return;
+        }
         Round round = harm(fault, node);
         if (!TO_BE_WAITED_FOR.contains(fault)) {
             // Without it, before it comes back.
@@ -197,6 +201,24 @@ public final class Drill {
             silences.add(node + " in round " + (index + 1));
         }
         harm.end(fault, node);
+        awaitSends(round);
+        patience.say("sends resumed after " + stopMs(round) + " ms");
+    }
+
+    private void diskRound(Fault fault, String node) {
+        DiskFaults disks = new DiskFaults(cluster, patience);
+        if (disks.prepare(fault, node)) {
+            // Makes the snapshot stale.
+            awaitAcknowledged(QUIET_MS_MAX);
+            cluster.awaitInSync(RECOVERY_LIMIT);
+        }
+        Set<String> groups = groupsOn(node, cluster.status());
+        long beganNs = System.nanoTime();
+        disks.kill(fault, node);
+        Round round = new Round(fault, node, groups, beganNs, System.nanoTime());
+        rounds.add(round);
+        disks.change(fault, node);
+        cluster.start(START_LIMIT);
         awaitSends(round);
         patience.say("sends resumed after " + stopMs(round) + " ms");
     }

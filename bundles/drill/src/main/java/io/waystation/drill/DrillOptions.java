@@ -50,6 +50,12 @@ public record DrillOptions(
                     "kill-zone needs three zones: -D node.zone=east,west,witness, or"
                             + " east,west,north for raft");
         }
+        if (faults.stream().anyMatch(Fault::isOfDisk)
+                && plan.placement().stream().anyMatch(group -> group.nodes().size() < 3)) {
+            throw new IllegalArgumentException(
+                    "disk faults need three replicas of each group: use at least three nodes, and"
+                        + " sync, async or raft");
+        }
         faults = List.copyOf(faults);
     }
 

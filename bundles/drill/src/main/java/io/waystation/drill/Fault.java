@@ -22,7 +22,11 @@ public enum Fault {
     SITE_KILL("site-kill", "kill -9 of all nodes of the primary site"),
     SITE_CUT("site-cut", "the primary site is cut off from the mirror and the witness"),
     LINK_CUT("link-cut", "the link between the sites is cut for 15 s: no failover may happen"),
-    WITNESS_CUT("witness-cut", "the same between the primary site and the witness");
+    WITNESS_CUT("witness-cut", "the same between the primary site and the witness"),
+    DISK_EMPTY("disk-empty", "a master's node is killed and returns with an empty disk"),
+    DISK_ROLLBACK("disk-rollback", "all nodes are killed; a master's returns with an older disk"),
+    DISK_COPY("disk-copy", "a master's node is killed and returns with a copy of another's disk"),
+    DISK_DAMAGE("disk-damage", "a master's node is killed and returns with damaged messages");
 
     private final String word;
     private final String text;
@@ -46,6 +50,14 @@ public enum Fault {
     public boolean isOfSites() {
         return switch (this) {
             case SWITCHOVER, SITE_KILL, SITE_CUT, LINK_CUT, WITNESS_CUT -> true;
+            default -> false;
+        };
+    }
+
+    /** Returns whether it changes a node's disk. */
+    public boolean isOfDisk() {
+        return switch (this) {
+            case DISK_EMPTY, DISK_ROLLBACK, DISK_COPY, DISK_DAMAGE -> true;
             default -> false;
         };
     }

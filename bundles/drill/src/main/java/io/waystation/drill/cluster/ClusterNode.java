@@ -4,6 +4,8 @@ import io.waystation.drill.api.ApiClient;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -113,5 +115,16 @@ record ClusterNode(
     /** What the node prints. */
     Path output() {
         return home.resolve("log").resolve("output.log");
+    }
+
+    /** Creates the directories and the settings file. */
+    void createHome(String settings) {
+        try {
+            Path etc = Files.createDirectories(home.resolve("etc"));
+            Files.createDirectories(output().getParent());
+            Files.writeString(etc.resolve("waystation.properties"), settings);
+        } catch (IOException e) {
+            throw new ClusterException("Cannot create the directories of " + name + ": " + e, e);
+        }
     }
 }

@@ -12,7 +12,6 @@ import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -112,7 +111,7 @@ public final class LocalCluster implements AutoCloseable {
             nodes.add(new ClusterNode(name, folder.resolve(name), host.apply(name), port));
         }
         ClusterFile file = new ClusterFile(plan, HexFormat.of().formatHex(secret), nodes);
-        nodes.forEach(node -> prepare(node, file.settingsOf(node)));
+        nodes.forEach(node -> node.createHome(file.settingsOf(node)));
         if (isLinked) {
             SharedLinkKey.create(folder);
         }
@@ -142,15 +141,9 @@ public final class LocalCluster implements AutoCloseable {
         return sites;
     }
 
-    private static void prepare(ClusterNode node, String settings) {
-        try {
-            Path etc = Files.createDirectories(node.home().resolve("etc"));
-            Files.createDirectories(node.output().getParent());
-            Files.writeString(etc.resolve("waystation.properties"), settings);
-        } catch (IOException e) {
-            throw new ClusterException(
-                    "Cannot create the directories of " + node.name() + ": " + e, e);
-        }
+    /** Returns the home directory of a node. */
+    public Path home(String name) {
+        return file.node(name).home();
     }
 
     /** Whether there is a cluster in a folder. */
@@ -217,7 +210,7 @@ public final class LocalCluster implements AutoCloseable {
             int port = FreePorts.row(ClusterNode.PORTS_OF_NODE + plan().groups());
             Path home = folder.resolve(name);
             ClusterNode node = new ClusterNode(name, home, ClusterNode.LOOPBACK, port);
-            prepare(node, file.settingsOfNew(node));
+            node.createHome(file.settingsOfNew(node));
             file = file.withNew(node);
             launch(node);
             awaitReady(List.of(file.node(name)), limit);

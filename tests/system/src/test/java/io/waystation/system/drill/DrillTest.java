@@ -55,6 +55,14 @@ final class DrillTest {
         check("raft", "kill-master,kill", 2, false);
     }
 
+    @Tag("full")
+    @Tag("recovery")
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    void nothingIsLostWhenADiskReturnsChanged(String strategy) throws Exception {
+        check(strategy, "disk-empty,disk-rollback,disk-copy,disk-damage", 4, false);
+    }
+
     /** Two switchovers and one lost or isolated site; ten of each in the full tier. */
     @Test
     void whatSiteFaultsLoseIsInQuarantine() throws Exception {

@@ -44,7 +44,8 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
             description = {
                 "Faults to inject in turn: kill and cut (a master that is the controller leader),",
                 "kill-master (any other master), kill-slave, stop, pause, stall, mute, deaf,",
-                "cut-controller, flap, restart-all, kill-zone; or, on two sites with a witness,",
+                "cut-controller, flap, restart-all, kill-zone, disk-empty, disk-rollback,",
+                "disk-copy, disk-damage; or, on two sites with a witness,",
                 "switchover, site-kill, site-cut, link-cut, witness-cut",
                 "(${DEFAULT-VALUE})."
             })

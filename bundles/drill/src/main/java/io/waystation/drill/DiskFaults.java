@@ -1,0 +1,78 @@
+package io.waystation.drill;
+
+import io.waystation.drill.cluster.ClusterException;
+import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.NodeDisk;
+import io.waystation.drill.cluster.Patience;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** Kills nodes and changes a disk before they restart. Not thread-safe. */
+final class DiskFaults {
+    /** The end of a message's label and the start of its padding. */
+    private static final String MESSAGE_TEXT = "|xxxxxxxx";
+
+    private final LocalCluster cluster;
+    private final Patience patience;
+
+    DiskFaults(LocalCluster cluster, Patience patience) {
+        this.cluster = cluster;
+        this.patience = patience;
+    }
+
+    /** Takes the snapshot that a fault needs, if any, and returns whether it did. */
+    boolean prepare(Fault fault, String node) {
+        if (fault != Fault.DISK_ROLLBACK && fault != Fault.DISK_COPY) {
+            return false;
+        }
+        String source = source(fault, node);
+        cluster.pause(source);
+        try {
+            disk(source).takeSnapshot();
+        } finally {
+            cluster.resume(source);
+        }
+        return true;
+    }
+
+    /** Kills the nodes that a fault affects. */
+    void kill(Fault fault, String node) {
+        if (fault == Fault.DISK_ROLLBACK) {
+            // A running replica would correct the older disk at once.
+            cluster.killAll();
+        } else {
+            cluster.kill(node);
+        }
+    }
+
+    /** Changes the disk of the killed node. */
+    void change(Fault fault, String node) {
+        switch (fault) {
+            case DISK_EMPTY -> disk(node).empty();
+            case DISK_ROLLBACK, DISK_COPY ->
+                    disk(node).replaceWithSnapshotOf(disk(source(fault, node)));
+            case DISK_DAMAGE -> damage(node);
+            default -> throw new IllegalArgumentException(fault.word() + " is not a disk fault");
+        }
+    }
+
+    private void damage(String node) {
+        List<Path> files = disk(node).damage(MESSAGE_TEXT);
+        if (files.isEmpty()) {
+            throw new ClusterException("Found no message to damage on the disk of " + node);
+        }
+        patience.say("damaged " + files);
+    }
+
+    private String source(Fault fault, String node) {
+        List<String> nodes = cluster.plan().nodeNames();
+        return fault == Fault.DISK_COPY
+                ? nodes.get((nodes.indexOf(node) + 1) % nodes.size())
+                : node;
+    }
+
+    private NodeDisk disk(String node) {
+        return new NodeDisk(cluster.home(node));
+    }
+}
