@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Asks one broker, whatever it is, and tries nothing again. */
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 180_000;
 
     /** Nothing is there yet, or any more: it may have been trimmed a moment ago. */
@@ -45,20 +45,31 @@ final class RawClient implements AutoCloseable {
     private final RemotingClient client =
             new RemotingClient(threads, (channel, request) -> {}, new RemotingOptions());
     private final RemotingChannel channel;
+    private final int timeoutMs;
 
     RawClient(String endpoint) throws Exception {
+        this(endpoint, TIMEOUT_MS);
+    }
+
+    public RawClient(String endpoint, int timeoutMs) throws Exception {
+        this.timeoutMs = timeoutMs;
         int colon = endpoint.lastIndexOf(':');
-        channel =
-                client.connect(
-                                new InetSocketAddress(
-                                        endpoint.substring(0, colon),
-                                        Integer.parseInt(endpoint.substring(colon + 1))),
-                                TIMEOUT_MS)
-                        .get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        try {
+            channel =
+                    client.connect(
+                                    new InetSocketAddress(
+                                            endpoint.substring(0, colon),
+                                            Integer.parseInt(endpoint.substring(colon + 1))),
+                                    timeoutMs)
+                            .get(timeoutMs, TimeUnit.MILLISECONDS);
+        } catch (Exception e) {
+            close();
+            throw e;
+        }
     }
 
     /** The answer to a send to queue 0, for the master alone; it has no body. */
-    RemotingCommand send(String topic, String body) throws Exception {
+    public RemotingCommand send(String topic, String body) throws Exception {
         return send(topic, body, "");
     }
 
@@ -105,7 +116,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** The bodies of queue 0 by offset, from an offset on and across offset gaps. */
-    NavigableMap<Long, String> read(String topic, long from) throws Exception {
+    public NavigableMap<Long, String> read(String topic, long from) throws Exception {
         NavigableMap<Long, String> bodies = new TreeMap<>();
         long offset = from;
         while (true) {
@@ -228,7 +239,7 @@ final class RawClient implements AutoCloseable {
     }
 
     private RemotingCommand call(RemotingCommand request) throws Exception {
-        return channel.call(request, TIMEOUT_MS).get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        return channel.call(request, timeoutMs).get(timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     @Override

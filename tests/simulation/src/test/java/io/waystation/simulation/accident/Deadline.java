@@ -1,0 +1,32 @@
+package io.waystation.simulation.accident;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+
+/** A limit for waiting. */
+record Deadline(long atNs) {
+    /** For what must happen. Only a failing run waits this long. */
+    static final Duration LIMIT = Duration.ofSeconds(Long.getLong("waystation.waitS", 180));
+
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    static Deadline after(Duration duration) {
+        return new Deadline(System.nanoTime() + duration.toNanos());
+    }
+
+    boolean hasPassed() {
+        return System.nanoTime() - atNs > 0;
+    }
+
+    /** Returns whether a condition was met in time. */
+    boolean await(Callable<Boolean> condition) throws Exception {
+        while (!condition.call()) {
+            if (hasPassed()) {
+                return false;
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+        return true;
+    }
+}

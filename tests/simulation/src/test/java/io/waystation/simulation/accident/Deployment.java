@@ -1,0 +1,271 @@
+package io.waystation.simulation.accident;
+
+import io.waystation.drill.cluster.FreePorts;
+import io.waystation.drill.cluster.SharedLinkKey;
+import io.waystation.drill.cluster.TcpRelay;
+import io.waystation.nameserver.LocalNameServer;
+import io.waystation.simulation.embedded.EmbeddedNode;
+import io.waystation.simulation.embedded.Partitions;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The nodes of a {@link Layout} and the network between them. One thread changes it. */
+final class Deployment implements AutoCloseable {
+    static final String GROUP = "g1";
+
+    /** Small files make disk images cheap, and let few messages fill segments and journals. */
+    private static final Map<String, String> COMMON_SETTINGS =
+            Map.of(
+                    "broker.vipChannel", "false",
+                    "broker.group", GROUP,
+                    "store.segment.bytes", "1048576",
+                    "store.state.bytesMax", "67108864",
+                    "store.tail.bytes", "4194304",
+                    "store.lmdb.intervalMs", "200",
+                    "store.journal.firstFileBytes", "65536",
+                    "store.journal.fileBytes", "262144",
+                    "store.journal.recycledFiles", "1",
+                    "dr.startupWaitMs", "2000");
+
+    private enum Port {
+        BROKER,
+        TRANSPORT,
+        LINK
+    }
+
+    private record Link(String from, String to) {}
+
+    final Layout layout;
+
+    private final String idSuffix;
+    private final Transcript transcript;
+    private final Partitions partitions = new Partitions();
+    private final Map<String, LocalNameServer> nameServers = new HashMap<>();
+    private final Map<String, Integer> firstPorts = new HashMap<>();
+    private final Map<String, EmbeddedNode> nodes = new HashMap<>();
+    private final Map<Link, TcpRelay> relays = new HashMap<>();
+    private final Set<Link> cutSites = new HashSet<>();
+
+    /**
+     * @param idSuffix keeps node ids unique in the process, as SOFAJRaft requires
+     */
+    Deployment(
+            Layout layout,
+            Path directory,
+            String idSuffix,
+            Supplier<SharedLinkKey> linkKey,
+            Transcript transcript)
+            throws IOException {
+        this.layout = layout;
+        this.idSuffix = idSuffix;
+        this.transcript = transcript;
+        layout.nodes().forEach(node -> firstPorts.put(node, FreePorts.row(Port.values().length)));
+        for (String name : layout.nodes()) {
+            LocalNameServer nameServer =
+                    nameServers.computeIfAbsent(Layout.siteOf(name), _ -> new LocalNameServer());
+            Map<String, String> settings = settings(name, layout.shape() == Layout.Shape.GROWN);
+            if (layout.hasTwoSites()) {
+                settings.putAll(linkSettings(name, linkKey.get()));
+            }
+            nodes.put(
+                    name,
+                    new EmbeddedNode(
+                            directory.resolve(name),
+                            settings,
+                            nameServer,
+                            partitions,
+                            line -> transcript.log(name, line)));
+        }
+    }
+
+    /** Makes the settings of a grown cluster name all nodes, as a restore requires. */
+    void listAllNodes() throws IOException {
+        if (layout.shape() == Layout.Shape.GROWN) {
+            for (String name : layout.nodes()) {
+                node(name).configure(settings(name, false));
+            }
+        }
+    }
+
+    private Map<String, String> settings(String node, boolean hasJoined) {
+        String nameServer = nameServers.get(Layout.siteOf(node)).endpoint();
+        Map<String, String> settings = new HashMap<>(COMMON_SETTINGS);
+        settings.put("node.id", node + idSuffix);
+        settings.put("nameserver.port", nameServer.substring(nameServer.indexOf(':') + 1));
+        settings.put("broker.port", Integer.toString(port(node, Port.BROKER)));
+        settings.put("transport.port", Integer.toString(port(node, Port.TRANSPORT)));
+        if (layout.isStandalone() || node.equals(Layout.WITNESS)) {
+            return settings;
+        }
+        List<String> members = layout.nodes(Layout.siteOf(node));
+        List<String> known = members;
+        if (hasJoined) {
+            // What the commands setup and join write.
+            members = members.subList(0, 1);
+            known = Stream.of(members.getFirst(), node).distinct().toList();
+            settings.put("broker.minInSync", "1");
+            if (known.size() > 1) {
+                settings.put("controller.voters", members.getFirst() + idSuffix);
+            }
+        }
+        settings.put("nameserver.list", nameServer);
+        settings.put("cluster.secret", "secret-of-site-" + Layout.siteOf(node));
+        settings.put("broker.strategy", layout.strategy());
+        settings.put(
+                "cluster.nodes",
+                known.stream()
+                        .map(each -> each + idSuffix + "@" + address(port(each, Port.TRANSPORT)))
+                        .collect(Collectors.joining(",")));
+        settings.put(
+                "broker.groups",
+                members.stream()
+                        .map(each -> each + idSuffix)
+                        .collect(Collectors.joining("+", GROUP + "@", "")));
+        return settings;
+    }
+
+    private Map<String, String> linkSettings(String node, SharedLinkKey key) throws IOException {
+        Map<String, String> settings = new HashMap<>();
+        settings.put("dr.port", Integer.toString(port(node, Port.LINK)));
+        settings.put("dr.tls.keystore", key.keyStore().toString());
+        settings.put("dr.tls.passwordFile", key.passwordFile().toString());
+        if (node.equals(Layout.WITNESS)) {
+            settings.put("dr.site", "witness");
+            settings.put("node.roles", "nameserver");
+            return settings;
+        }
+        List<String> peers = new ArrayList<>();
+        for (String peer : layout.brokers()) {
+            peers.add(Layout.siteOf(peer) + "@" + route(node, peer));
+        }
+        settings.put("dr.nodes", String.join(",", peers));
+        settings.put("dr.site", Layout.siteOf(node));
+        settings.put("node.zone", Layout.siteOf(node));
+        settings.put("dr.primary", "a");
+        if (layout.shape() == Layout.Shape.WITNESS) {
+            settings.put("dr.witness", route(node, Layout.WITNESS));
+        }
+        return settings;
+    }
+
+    private String route(String from, String to) throws IOException {
+        if (Layout.siteOf(from).equals(Layout.siteOf(to))) {
+            return address(port(to, Port.LINK));
+        }
+        TcpRelay relay = new TcpRelay(port(to, Port.LINK));
+        relays.put(new Link(from, to), relay);
+        return address(relay.port());
+    }
+
+    private int port(String node, Port port) {
+        return firstPorts.get(node) + List.of(Port.values()).indexOf(port);
+    }
+
+    private static String address(int port) {
+        return "127.0.0.1:" + port;
+    }
+
+    String brokerAddress(String node) {
+        return address(port(node, Port.BROKER));
+    }
+
+    EmbeddedNode node(String name) {
+        return nodes.get(name);
+    }
+
+    List<String> running(List<String> names) {
+        return names.stream().filter(name -> node(name).isRunning()).toList();
+    }
+
+    /** Starts a node unless it is running, or returns the message with which it refuses. */
+    Optional<String> start(String name, Duration brokerDelay) throws Exception {
+        if (node(name).isRunning()) {
+            return Optional.empty();
+        }
+        Optional<String> refusal = node(name).start(brokerDelay);
+        refusal.ifPresent(message -> transcript.note(name + " does not start: " + message));
+        return refusal;
+    }
+
+    /** Kills nodes at the same instant. */
+    void kill(List<String> names) throws Exception {
+        names.forEach(name -> node(name).isolate());
+        relays.forEach(
+                (link, relay) -> {
+                    if (names.contains(link.from) || names.contains(link.to)) {
+                        block(relay);
+                    }
+                });
+        for (String name : names) {
+            node(name).kill();
+        }
+        relays.forEach(
+                (link, relay) -> {
+                    if ((names.contains(link.from) || names.contains(link.to)) && !isCut(link)) {
+                        relay.reset();
+                        relay.pass();
+                    }
+                });
+    }
+
+    /** Cuts the link between two nodes of a cluster, or between two of the sites a, b and w. */
+    void cut(String first, String second) {
+        if (Layout.siteOf(first).equals(Layout.siteOf(second))) {
+            partitions.cut(node(first).id(), node(second).id());
+            return;
+        }
+        cutSites.addAll(List.of(new Link(first, second), new Link(second, first)));
+        relays.forEach(
+                (link, relay) -> {
+                    if (isCut(link)) {
+                        block(relay);
+                    }
+                });
+    }
+
+    private boolean isCut(Link link) {
+        return cutSites.contains(new Link(Layout.siteOf(link.from), Layout.siteOf(link.to)));
+    }
+
+    private static void block(TcpRelay relay) {
+        Stream.of(TcpRelay.Direction.values()).forEach(relay::hold);
+        relay.reset();
+    }
+
+    /** Repairs all links and ends all stalls. */
+    void heal() {
+        partitions.heal();
+        cutSites.clear();
+        relays.values().forEach(TcpRelay::pass);
+        nodes.values().forEach(EmbeddedNode::resumeDisk);
+    }
+
+    @Override
+    public void close() throws IOException {
+        nodes.values().forEach(EmbeddedNode::isolate);
+        for (TcpRelay relay : relays.values()) {
+            relay.close();
+        }
+        try {
+            for (EmbeddedNode node : nodes.values()) {
+                node.stop();
+            }
+        } catch (Exception e) {
+            throw new IOException("Failed to stop a node", e);
+        } finally {
+            nameServers.values().forEach(LocalNameServer::close);
+        }
+    }
+}

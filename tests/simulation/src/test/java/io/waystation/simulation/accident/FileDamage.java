@@ -1,0 +1,79 @@
+package io.waystation.simulation.accident;
+
+import io.waystation.simulation.embedded.DiskImage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Damage to one file of a stopped node. The seed selects the file and the place. */
+record FileDamage(Target target, Effect effect, int seed) {
+    private static final int PAGE_BYTES = 4_096;
+
+    /** A file belongs to the first target whose pattern matches its path. */
+    enum Target {
+        JOURNAL("groups/[^/]*/journal/.*"),
+        SEGMENT("groups/[^/]*/segments/.*"),
+        GROUP("groups/.*"),
+        VOTER("controller/.*"),
+        OTHER(".*");
+
+        private final String pattern;
+
+        Target(String pattern) {
+            this.pattern = pattern;
+        }
+
+        static Target of(String path) {
+            return Stream.of(values())
+                    .filter(target -> path.matches(target.pattern))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    enum Effect {
+        FLIP_BIT,
+        ZERO_PAGE,
+        TRUNCATE,
+        DELETE
+    }
+
+    /** Damages a byte that is in use, and returns a description. */
+    String apply(Path data) throws IOException {
+        List<String> names =
+                DiskImage.of(data).files().entrySet().stream()
+                        .filter(file -> Target.of(file.getKey()) == target)
+                        .filter(file -> file.getValue().chars().anyMatch(value -> value != 0))
+                        .map(file -> file.getKey())
+                        .toList();
+        if (names.isEmpty()) {
+            return "no such file";
+        }
+        SplittableRandom random = new SplittableRandom(seed);
+        String name = names.get(random.nextInt(names.size()));
+        Path file = data.resolve(name);
+        byte[] bytes = Files.readAllBytes(file);
+        int[] used = IntStream.range(0, bytes.length).filter(i -> bytes[i] != 0).toArray();
+        int at = used[random.nextInt(used.length)];
+        switch (effect) {
+            case FLIP_BIT -> {
+                bytes[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+                Files.write(file, bytes);
+            }
+            case ZERO_PAGE -> {
+                int page = at - at % PAGE_BYTES;
+                Arrays.fill(bytes, page, Math.min(bytes.length, page + PAGE_BYTES), (byte) 0);
+                Files.write(file, bytes);
+            }
+            case TRUNCATE -> Files.write(file, Arrays.copyOf(bytes, at));
+            case DELETE -> Files.delete(file);
+        }
+        return name + " at byte " + at + " of " + bytes.length;
+    }
+}

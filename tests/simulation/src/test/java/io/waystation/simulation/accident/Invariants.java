@@ -1,0 +1,151 @@
+package io.waystation.simulation.accident;
+
+import static org.junit.jupiter.api.Assertions.fail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.simulation.cluster.RawClient;
+import io.waystation.simulation.embedded.NodeApi;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The guarantees that hold after any accident, checked as a client and an operator can. */
+record Invariants(Deployment deployment, MessageLedger ledger, Transcript transcript) {
+    private static final int READ_TIMEOUT_MS = 10_000;
+
+    /** Each acknowledged message that survived on any disk is readable or in quarantine. */
+    void checkNothingIsLost() throws Exception {
+        BitSet missing = ledger.required();
+        long startNs = System.nanoTime();
+        boolean isComplete =
+                Deadline.after(Deadline.LIMIT)
+                        .await(
+                                () -> {
+                                    read(startNs).ifPresent(missing::andNot);
+                                    if (!missing.isEmpty()) {
+                                        missing.andNot(quarantined());
+                                    }
+                                    return missing.isEmpty();
+                                });
+        if (!isComplete) {
+            fail(
+                    "%d of %d acknowledged messages are neither readable nor in quarantine: %s"
+                            .formatted(
+                                    missing.cardinality(),
+                                    ledger.required().cardinality(),
+                                    missing));
+        }
+    }
+
+    /** With a witness, two sites never acknowledge at the same time. */
+    void checkOneSiteWrites() {
+        if (deployment.layout.shape() == Layout.Shape.WITNESS) {
+            ledger.findOverlappingSites()
+                    .ifPresent(overlap -> fail("Both sites acknowledged at once: " + overlap));
+        }
+    }
+
+    /**
+     * One node of three never acknowledges alone, as it would after founding a second cluster.
+     * Under {@code async} a master may, until its lease expires.
+     */
+    void checkNoNodeWritesAlone(long sinceNs) {
+        Layout layout = deployment.layout;
+        if (layout.isStandalone() || layout.strategy().equals("async")) {
+            return;
+        }
+        for (MessageLedger.Acknowledgement acknowledgement : ledger.since(sinceNs)) {
+            if (deployment.running(layout.nodes(acknowledgement.site())).size() == 1) {
+                fail(
+                        acknowledgement.node()
+                                + " acknowledged while the rest of its cluster was down");
+            }
+        }
+    }
+
+    /** A group that cannot take or deliver messages has an alarm and fails the cluster check. */
+    void checkOutageIsReported() throws Exception {
+        long startNs = System.nanoTime();
+        List<String> running = deployment.running(deployment.layout.brokers());
+        if (!running.isEmpty()
+                && !Deadline.after(Deadline.LIMIT)
+                        .await(
+                                () ->
+                                        read(startNs).isPresent()
+                                                || running.stream()
+                                                        .allMatch(this::reportsOutage))) {
+            fail(
+                    "The group is unavailable, but no alarm is raised or the check passes on "
+                            + running.stream().filter(node -> !reportsOutage(node)).toList());
+        }
+    }
+
+    private boolean reportsOutage(String node) {
+        NodeApi api = deployment.node(node).api();
+        if (api.get("/alarms").isEmpty()) {
+            return false;
+        }
+        try {
+            return !api.get("/cluster/check").path("passed").asBoolean();
+        } catch (NodeApi.Refused failsTheCommandToo) {
+            return true;
+        }
+    }
+
+    /** Reads the whole topic from the node that acknowledged last, if one has since a time. */
+    private Optional<BitSet> read(long sinceNs) {
+        List<MessageLedger.Acknowledgement> recent = ledger.since(sinceNs);
+        if (recent.isEmpty()) {
+            return Optional.empty();
+        }
+        String node = recent.getLast().node();
+        try (RawClient client = new RawClient(deployment.brokerAddress(node), READ_TIMEOUT_MS)) {
+            BitSet found = new BitSet();
+            client.read(Producers.TOPIC, 0)
+                    .values()
+                    .forEach(body -> found.or(MessageLedger.messagesIn(body)));
+            return Optional.of(found);
+        } catch (Exception | AssertionError e) {
+            transcript.note("cannot read from " + node + ": " + e);
+            return Optional.empty();
+        }
+    }
+
+    private BitSet quarantined() {
+        BitSet found = new BitSet();
+        for (String site : deployment.layout.sites()) {
+            // Any node lists the quarantine of its whole cluster.
+            String node = deployment.layout.nodes(site).getLast();
+            NodeApi api = deployment.node(node).api();
+            try {
+                for (JsonNode entry : api.get("/quarantine")) {
+                    export(api, entry.path("id").asText(), found);
+                }
+            } catch (NodeApi.Refused e) {
+                transcript.note(node + " " + e.getMessage());
+            }
+        }
+        return found;
+    }
+
+    private void export(NodeApi api, String id, BitSet found) {
+        try {
+            for (long from = 0; from >= 0; ) {
+                JsonNode page =
+                        api.get("/quarantine/" + id + "/messages", Map.of("from", "" + from));
+                for (JsonNode message : page.path("messages")) {
+                    byte[] body = Base64.getDecoder().decode(message.path("body").asText());
+                    found.or(MessageLedger.messagesIn(new String(body, StandardCharsets.UTF_8)));
+                }
+                from = page.path("next").asLong();
+            }
+        } catch (NodeApi.Refused e) {
+            transcript.note(e.getMessage());
+        }
+    }
+}

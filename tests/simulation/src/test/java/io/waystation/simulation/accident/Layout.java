@@ -1,0 +1,67 @@
+package io.waystation.simulation.accident;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The installation on which accidents happen. It has one broker group.
+ *
+ * @param strategy {@code single} has one standalone node per site, the others have three nodes
+ */
+record Layout(Shape shape, String strategy) {
+    static final String WITNESS = "w";
+
+    enum Shape {
+        /** A cluster whose settings name all its nodes. */
+        CLUSTER,
+        /** A cluster that began with one node; the others joined, and it was repaired. */
+        GROWN,
+        SITES,
+        WITNESS
+    }
+
+    static Layout parse(String text) {
+        String[] words = text.strip().split(" +", 2);
+        return new Layout(Shape.valueOf(words[0]), words[1]);
+    }
+
+    boolean hasTwoSites() {
+        return shape == Shape.SITES || shape == Shape.WITNESS;
+    }
+
+    boolean isStandalone() {
+        return strategy.equals("single");
+    }
+
+    List<String> sites() {
+        return hasTwoSites() ? List.of("a", "b") : List.of("n");
+    }
+
+    List<String> nodes(String site) {
+        return IntStream.rangeClosed(1, isStandalone() ? 1 : 3).mapToObj(i -> site + i).toList();
+    }
+
+    List<String> brokers() {
+        return sites().stream().flatMap(site -> nodes(site).stream()).toList();
+    }
+
+    List<String> nodes() {
+        return shape == Shape.WITNESS
+                ? Stream.concat(brokers().stream(), Stream.of(WITNESS)).toList()
+                : brokers();
+    }
+
+    static String siteOf(String node) {
+        return node.substring(0, 1);
+    }
+
+    static String otherSite(String site) {
+        return site.equals("a") ? "b" : "a";
+    }
+
+    @Override
+    public String toString() {
+        return shape + " " + strategy;
+    }
+}

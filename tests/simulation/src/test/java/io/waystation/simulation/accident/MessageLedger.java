@@ -1,0 +1,127 @@
+package io.waystation.simulation.accident;
+
+import io.waystation.simulation.embedded.DiskImage;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Records which messages were acknowledged, and which an accident removed from their last disk.
+ * Each body contains its number, so a disk can be searched without the product's help. Thread-safe.
+ */
+final class MessageLedger {
+    private static final String MARK = "<message ";
+    private static final int DIGITS = 8;
+
+    /** A site that has lost its lease cannot write again sooner. */
+    private static final Duration SITE_LEASE = Duration.ofSeconds(10);
+
+    /** An acknowledged send, with the times of its request and its response. */
+    record Acknowledgement(int message, String node, long sentNs, long receivedNs) {
+        String site() {
+            return Layout.siteOf(node);
+        }
+    }
+
+    private final List<Acknowledgement> acknowledgements = new ArrayList<>();
+    private final List<Long> siteCommandsNs = new ArrayList<>();
+    private final BitSet destroyed = new BitSet();
+    private int next;
+
+    synchronized int nextMessage() {
+        return next++;
+    }
+
+    /** The number appears twice, in case a block boundary of a file splits it. */
+    static String body(int message, int paddingBytes) {
+        String label = String.format(Locale.ROOT, "%s%0" + DIGITS + "d>", MARK, message);
+        return label + "x".repeat(paddingBytes) + label;
+    }
+
+    static BitSet messagesIn(String text) {
+        BitSet found = new BitSet();
+        for (int at = text.indexOf(MARK); at >= 0; at = text.indexOf(MARK, at + 1)) {
+            int from = at + MARK.length();
+            if (text.startsWith(">", from + DIGITS)
+                    && text.substring(from, from + DIGITS)
+                            .chars()
+                            .allMatch(c -> c >= '0' && c <= '9')) {
+                found.set(Integer.parseInt(text, from, from + DIGITS, 10));
+            }
+        }
+        return found;
+    }
+
+    /** A snapshot that is still being downloaded is not a copy. */
+    static BitSet messagesOn(DiskImage disk) {
+        BitSet found = new BitSet();
+        disk.files()
+                .forEach(
+                        (name, content) -> {
+                            if (!name.contains("incoming")) {
+                                found.or(messagesIn(content));
+                            }
+                        });
+        return found;
+    }
+
+    synchronized void acknowledged(Acknowledgement acknowledgement) {
+        acknowledgements.add(acknowledgement);
+    }
+
+    synchronized void destroyed(BitSet messages) {
+        destroyed.or(messages);
+    }
+
+    /** Records the time at which an operator may have moved the primary role. */
+    synchronized void siteCommand() {
+        siteCommandsNs.add(System.nanoTime());
+    }
+
+    /** Returns the acknowledgements of the sends that began after a time. */
+    synchronized List<Acknowledgement> since(long timeNs) {
+        return acknowledgements.stream().filter(each -> each.sentNs - timeNs > 0).toList();
+    }
+
+    /** Returns the messages that must be readable or in quarantine. */
+    synchronized BitSet required() {
+        BitSet required = new BitSet();
+        acknowledgements.forEach(each -> required.set(each.message));
+        required.andNot(destroyed);
+        return required;
+    }
+
+    /**
+     * Looks for a site that acknowledged before and after the other one, sooner than a lease
+     * expires and without an operator's command.
+     */
+    synchronized Optional<String> findOverlappingSites() {
+        for (Acknowledgement middle : acknowledgements) {
+            Acknowledgement before = null;
+            Acknowledgement after = null;
+            for (Acknowledgement other : acknowledgements) {
+                if (other.site().equals(middle.site())) {
+                    continue;
+                }
+                if (other.receivedNs - middle.sentNs < 0) {
+                    before = other;
+                } else if (after == null && other.sentNs - middle.receivedNs > 0) {
+                    after = other;
+                }
+            }
+            if (before != null && after != null && isTooSoon(before.sentNs, after.receivedNs)) {
+                return Optional.of(List.of(before, middle, after).toString());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean isTooSoon(long fromNs, long toNs) {
+        return toNs - fromNs < SITE_LEASE.toNanos()
+                && siteCommandsNs.stream().noneMatch(at -> at - fromNs > 0 && toNs - at > 0);
+    }
+}

@@ -1,0 +1,95 @@
+package io.waystation.simulation.accident;
+
+import io.waystation.simulation.cluster.RawClient;
+import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.wire.ResponseCode;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Sends to every running broker directly, whatever the routes say, so that any node that is willing
+ * to acknowledge does. Thread-safe.
+ */
+final class Producers implements AutoCloseable {
+    static final String TOPIC = "T";
+
+    private static final int TIMEOUT_MS = 5_000;
+    private static final Duration PAUSE = Duration.ofMillis(80);
+    private static final Duration PAUSE_AFTER_ERROR = Duration.ofMillis(300);
+    private static final int SMALL_BYTES = 64;
+    private static final int LARGE_BYTES = 100 << 10;
+
+    private final Deployment deployment;
+    private final MessageLedger ledger;
+    private final List<Thread> threads;
+    private final AtomicInteger largeMessagesDue = new AtomicInteger();
+    private volatile boolean isPaused;
+    private volatile boolean isClosed;
+
+    Producers(Deployment deployment, MessageLedger ledger) {
+        this.deployment = deployment;
+        this.ledger = ledger;
+        threads =
+                deployment.layout.brokers().stream()
+                        .map(node -> Thread.ofPlatform().daemon().start(() -> run(node)))
+                        .toList();
+    }
+
+    /** Returns the previous state. */
+    boolean setPaused(boolean paused) {
+        boolean previous = isPaused;
+        isPaused = paused;
+        return previous;
+    }
+
+    /** Makes the next messages large enough to fill a segment. */
+    void fillSegment() {
+        largeMessagesDue.set(12);
+    }
+
+    boolean isFilling() {
+        return largeMessagesDue.get() > 0;
+    }
+
+    private void run(String node) {
+        while (!isClosed) {
+            try {
+                NodeApi incarnation = deployment.node(node).api();
+                try (RawClient client = new RawClient(deployment.brokerAddress(node), TIMEOUT_MS)) {
+                    while (!isClosed) {
+                        boolean isSent = !isPaused && send(node, incarnation, client);
+                        LockSupport.parkNanos((isSent ? PAUSE : PAUSE_AFTER_ERROR).toNanos());
+                    }
+                }
+            } catch (Exception unreachable) {
+                LockSupport.parkNanos(PAUSE_AFTER_ERROR.toNanos());
+            }
+        }
+    }
+
+    private boolean send(String node, NodeApi incarnation, RawClient client) throws Exception {
+        int message = ledger.nextMessage();
+        String body = MessageLedger.body(message, isFilling() ? LARGE_BYTES : SMALL_BYTES);
+        long sentNs = System.nanoTime();
+        int code = client.send(TOPIC, body).code();
+        // A killed node runs on for a moment after its disk image was taken.
+        if (deployment.node(node).api() != incarnation) {
+            throw new IllegalStateException(node + " has been restarted");
+        }
+        if (code == ResponseCode.SUCCESS) {
+            ledger.acknowledged(
+                    new MessageLedger.Acknowledgement(message, node, sentNs, System.nanoTime()));
+            largeMessagesDue.updateAndGet(due -> Math.max(0, due - 1));
+        }
+        return code == ResponseCode.SUCCESS;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        threads.forEach(Thread::interrupt);
+    }
+}

@@ -1,0 +1,212 @@
+package io.waystation.simulation.accident;
+
+import io.waystation.simulation.accident.Layout.Shape;
+import io.waystation.simulation.accident.Step.Kind;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.SplittableRandom;
+
+/**
+ * Derives a scenario from a seed. Each episode has two accidents: at once, or the second while the
+ * nodes are returning from the first. The operator recovers after each episode.
+ */
+final class ScenarioGenerator {
+    private static final List<Layout> LAYOUTS =
+            List.of(
+                    new Layout(Shape.WITNESS, "sync"),
+                    new Layout(Shape.CLUSTER, "sync"),
+                    new Layout(Shape.CLUSTER, "raft"),
+                    new Layout(Shape.SITES, "single"),
+                    new Layout(Shape.GROWN, "sync"),
+                    new Layout(Shape.CLUSTER, "async"),
+                    new Layout(Shape.WITNESS, "single"),
+                    new Layout(Shape.CLUSTER, "sync"),
+                    new Layout(Shape.CLUSTER, "raft"),
+                    new Layout(Shape.SITES, "raft"));
+
+    /** Repeated entries are more likely. */
+    private static final List<Kind> ACCIDENTS =
+            List.of(
+                    Kind.EMPTY,
+                    Kind.EMPTY,
+                    Kind.ROLL_BACK,
+                    Kind.ROLL_BACK,
+                    Kind.ROLL_BACK,
+                    Kind.COPY,
+                    Kind.MOVE,
+                    Kind.DAMAGE,
+                    Kind.DAMAGE,
+                    Kind.STALL,
+                    Kind.SKEW,
+                    Kind.CUT,
+                    Kind.CUT,
+                    Kind.KILL,
+                    Kind.STOP,
+                    Kind.POWER_CUT,
+                    Kind.RESTORE,
+                    Kind.RESTORE);
+
+    private static final int SEND_MS = 2_500;
+
+    /** Longer than the election of a controller leader and a master. */
+    private static final int SLOW_START_MS = 3_000;
+
+    /** Longer than an automatic failover between sites. */
+    private static final int SITE_FAILOVER_MS = 14_000;
+
+    private final SplittableRandom random;
+    private final Layout layout;
+    private final List<Step> steps = new ArrayList<>();
+
+    /** The stopped nodes; the latest victim of an accident is first. */
+    private final SequencedSet<String> down = new LinkedHashSet<>();
+
+    private ScenarioGenerator(long seed) {
+        random = new SplittableRandom(seed);
+        layout = LAYOUTS.get(Math.floorMod(seed, LAYOUTS.size()));
+    }
+
+    static Scenario generate(long seed, int episodes) {
+        ScenarioGenerator generator = new ScenarioGenerator(seed);
+        for (int i = 0; i < episodes; i++) {
+            generator.episode();
+        }
+        return new Scenario(generator.layout, List.copyOf(generator.steps));
+    }
+
+    private void episode() {
+        String site = pickPreferringFirst(layout.sites());
+        List<Step> accidents =
+                List.of(accident(site), accident(oneIn(2) ? site : pick(layout.sites())));
+        if (oneIn(3)) {
+            add(Kind.FILL);
+        }
+        accidents.forEach(this::prepare);
+        if (layout.hasTwoSites() && oneIn(4)) {
+            add(Kind.SWITCH_OVER, pick(layout.sites()));
+        }
+        add(Kind.SEND, SEND_MS);
+        if (oneIn(4)) {
+            add(Kind.QUIET);
+        }
+        if (!oneIn(3)) {
+            inject(Step.of(Kind.POWER_CUT, site));
+        }
+        inject(accidents.getFirst());
+        if (layout.hasTwoSites() && down.containsAll(layout.nodes(site)) && oneIn(3)) {
+            loseSite(site);
+        }
+        if (oneIn(2)) {
+            start(random.nextInt(down.size() + 1));
+        }
+        inject(accidents.getLast());
+        start(down.size());
+        steps.add(
+                layout.hasTwoSites() && oneIn(2)
+                        ? Step.of(Kind.RECOVER, "failover")
+                        : Step.of(Kind.RECOVER));
+    }
+
+    private Step accident(String site) {
+        Kind kind = pick(ACCIDENTS);
+        List<String> nodes = shuffled(layout.nodes(site));
+        String node =
+                layout.shape() == Shape.WITNESS && oneIn(8)
+                        ? Layout.WITNESS
+                        : pickPreferringFirst(layout.nodes(site));
+        return switch (kind) {
+            case ROLL_BACK -> Step.of(kind, node, random.nextInt(4));
+            case RESTORE -> Step.of(kind, site, random.nextInt(4));
+            case POWER_CUT -> Step.of(kind, site);
+            case SKEW -> Step.of(kind, node, pick(List.of(-24, -1, 1, 24)));
+            case COPY ->
+                    nodes.size() > 1 ? Step.of(kind, nodes.get(0), nodes.get(1)) : accident(site);
+            case DAMAGE ->
+                    Step.of(
+                            kind,
+                            node,
+                            pick(List.of(FileDamage.Target.values())),
+                            pick(List.of(FileDamage.Effect.values())),
+                            random.nextInt(1_000));
+            case CUT -> {
+                boolean isBetweenSites = layout.hasTwoSites() && (nodes.size() == 1 || !oneIn(3));
+                List<String> ends =
+                        isBetweenSites
+                                ? shuffled(
+                                        layout.nodes().stream()
+                                                .map(Layout::siteOf)
+                                                .distinct()
+                                                .toList())
+                                : nodes;
+                yield Step.of(kind, ends.get(0), ends.get(1));
+            }
+            default -> Step.of(kind, node);
+        };
+    }
+
+    private void prepare(Step accident) {
+        if (accident.kind() == Kind.ROLL_BACK) {
+            add(Kind.SNAPSHOT, accident.text(0));
+        } else if (accident.kind() == Kind.RESTORE) {
+            add(Kind.BACK_UP, pick(layout.nodes(accident.text(0))));
+        }
+    }
+
+    private void inject(Step accident) {
+        steps.add(accident);
+        switch (accident.kind()) {
+            case POWER_CUT, RESTORE -> down.addAll(layout.nodes(accident.text(0)));
+            case COPY -> down.addFirst(accident.text(1));
+            case STALL, CUT -> add(Kind.SEND, SEND_MS);
+            default -> down.addFirst(accident.text(0));
+        }
+    }
+
+    private void loseSite(String site) {
+        if (layout.shape() == Shape.WITNESS && oneIn(2)) {
+            add(Kind.SEND, SITE_FAILOVER_MS);
+        } else {
+            add(Kind.FAIL_OVER, Layout.otherSite(site));
+            add(Kind.SEND, SEND_MS);
+        }
+    }
+
+    /** Starts some of the stopped nodes in any order, often with traffic in between. */
+    private void start(int count) {
+        for (int i = 0; i < count; i++) {
+            String node = pickPreferringFirst(List.copyOf(down));
+            down.remove(node);
+            add(Kind.START, node, oneIn(2) ? 0 : SLOW_START_MS);
+            if (!oneIn(3)) {
+                add(Kind.SEND, SEND_MS);
+            }
+        }
+    }
+
+    private void add(Kind kind, Object... arguments) {
+        steps.add(Step.of(kind, arguments));
+    }
+
+    private boolean oneIn(int count) {
+        return random.nextInt(count) == 0;
+    }
+
+    private <T> T pick(List<T> options) {
+        return options.get(random.nextInt(options.size()));
+    }
+
+    /** The first site is the primary, and its first node the founder and usually the master. */
+    private String pickPreferringFirst(List<String> names) {
+        return oneIn(2) ? names.getFirst() : pick(names);
+    }
+
+    private List<String> shuffled(List<String> names) {
+        List<String> copy = new ArrayList<>(names);
+        Collections.shuffle(copy, random);
+        return copy;
+    }
+}

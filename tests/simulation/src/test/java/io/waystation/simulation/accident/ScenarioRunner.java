@@ -1,0 +1,72 @@
+package io.waystation.simulation.accident;
+
+import io.waystation.drill.cluster.SharedLinkKey;
+import io.waystation.simulation.embedded.CapturedLogs;
+import io.waystation.simulation.embedded.DiskImage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Gives each scenario its own nodes, and reports failures with their steps. Thread-safe. */
+final class ScenarioRunner implements AutoCloseable {
+    private static final Path MEMORY = Path.of("/dev/shm");
+    private static final long MEMORY_BYTES_MIN = 2L << 30;
+    private static final Path LOGS = Path.of("target", "accidents");
+    private static final AtomicInteger RUNS = new AtomicInteger();
+
+    private final CapturedLogs logs = new CapturedLogs();
+    private final Path directory;
+    private @Nullable SharedLinkKey linkKey;
+
+    ScenarioRunner(Path directory) {
+        this.directory = directory;
+    }
+
+    void run(String name, Scenario scenario) throws IOException {
+        Transcript transcript = new Transcript();
+        Path volume = Files.createTempDirectory(directory, "volume");
+        boolean hasMemory =
+                Files.isWritable(MEMORY)
+                        && Files.getFileStore(MEMORY).getUsableSpace() > MEMORY_BYTES_MIN;
+        Path homes = Files.createTempDirectory(hasMemory ? MEMORY : directory, "waystation-");
+        Path log = Files.createDirectories(LOGS).resolve(name + ".log").toAbsolutePath();
+        // Printed first, because a damaged store can abort the JVM.
+        System.out.println(name + " = " + scenario);
+        String idSuffix = "-" + RUNS.incrementAndGet();
+        try (Deployment deployment =
+                        new Deployment(
+                                scenario.layout(), homes, idSuffix, this::linkKey, transcript);
+                ScenarioRun run = new ScenarioRun(deployment, volume, transcript)) {
+            run.run(scenario.steps());
+            Files.deleteIfExists(log);
+        } catch (Throwable e) {
+            Files.write(log, transcript.eventsAndLogs());
+            throw new AssertionError(
+                    "%s failed: %s%n-Daccidents.scenario='%s'%n%s%nThe nodes' logs are in %s"
+                            .formatted(name, e.getMessage(), scenario, transcript.events(), log),
+                    e);
+        } finally {
+            DiskImage.delete(homes);
+            DiskImage.delete(volume);
+        }
+        if (Boolean.getBoolean("accidents.verbose")) {
+            Files.write(log, transcript.eventsAndLogs());
+        }
+    }
+
+    private synchronized SharedLinkKey linkKey() {
+        if (linkKey == null) {
+            linkKey = SharedLinkKey.create(directory);
+        }
+        return linkKey;
+    }
+
+    @Override
+    public void close() {
+        logs.close();
+    }
+}

@@ -1,0 +1,238 @@
+package io.waystation.simulation.accident;
+
+import static io.waystation.simulation.accident.Deployment.GROUP;
+
+import static org.junit.jupiter.api.Assertions.fail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+
+import io.waystation.simulation.embedded.NodeApi;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Does what the manual and the product's messages say, using only commands. It never looks into a
+ * data directory, and does not know which copy is the best one.
+ */
+final class SimulatedOperator {
+    /** How long a problem must last before the operator intervenes. */
+    private static final Duration PATIENCE = Duration.ofSeconds(6);
+
+    private static final Pattern SITE_ADVICE =
+            Pattern.compile("waystation dr (failover|reseed) --(to|site) ([ab])");
+
+    private final Deployment deployment;
+    private final Layout layout;
+    private final MessageLedger ledger;
+    private final Transcript transcript;
+    private String problem = "";
+    private boolean mayFailOverToBlockedMirror;
+
+    SimulatedOperator(Deployment deployment, MessageLedger ledger, Transcript transcript) {
+        this.deployment = deployment;
+        this.layout = deployment.layout;
+        this.ledger = ledger;
+        this.transcript = transcript;
+    }
+
+    void install() throws Exception {
+        for (String node : layout.nodes()) {
+            deployment.start(node, Duration.ZERO).ifPresent(refusal -> fail(refusal));
+        }
+        Deadline deadline = Deadline.after(Deadline.LIMIT);
+        boolean isRepaired = layout.shape() != Layout.Shape.GROWN || deadline.await(this::repair);
+        if (!isRepaired || !awaitHealthy(deadline)) {
+            fail("The installation failed: " + problem);
+        }
+    }
+
+    private boolean repair() {
+        try {
+            NodeApi api = api(layout.sites().getFirst());
+            problem = api.post("/cluster/repair", Map.of()).toString();
+            return api.get("/cluster/check").path("passed").asBoolean();
+        } catch (NodeApi.Refused e) {
+            problem = e.getMessage();
+            return false;
+        }
+    }
+
+    /** Returns whether the backup succeeded. */
+    boolean backUp(String node, Path directory) throws Exception {
+        NodeApi api = deployment.node(node).api();
+        long id =
+                api.post("/backups", Map.of("group", "all", "to", directory.toString(), "base", ""))
+                        .path(0)
+                        .path("id")
+                        .asLong();
+        if (!Deadline.after(Deadline.LIMIT)
+                .await(() -> !backupState(api, id).matches("WAITING|RUNNING"))) {
+            fail("The backup does not end");
+        }
+        return backupState(api, id).equals("DONE");
+    }
+
+    private String backupState(NodeApi api, long id) {
+        for (JsonNode run : api.get("/backups")) {
+            if (run.path("id").asLong() == id) {
+                if (!run.path("failure").asText().isEmpty()) {
+                    transcript.note("the backup failed: " + run.path("failure").asText());
+                }
+                return run.path("state").asText();
+            }
+        }
+        return "WAITING";
+    }
+
+    void switchOver(String site) {
+        siteCommand("switchover", "to", site);
+    }
+
+    /** The manual requires that the other site is down. */
+    void failOver(String site) {
+        if (deployment.running(layout.nodes(Layout.otherSite(site))).isEmpty()) {
+            siteCommand("failover", "to", site);
+        }
+    }
+
+    private boolean siteCommand(String command, String option, String site) {
+        ledger.siteCommand();
+        boolean isDone = command(site, "/dr/" + command, Map.of(option, site, "group", GROUP));
+        ledger.siteCommand();
+        return isDone;
+    }
+
+    private boolean command(String site, String path, Map<String, String> body) {
+        try {
+            JsonNode unused = api(site).post(path, body);
+            transcript.note("operator at " + site + ": " + path + " " + body);
+            return true;
+        } catch (NodeApi.Refused e) {
+            problem = e.getMessage();
+            transcript.note("operator at " + site + " is refused: " + problem);
+            return false;
+        }
+    }
+
+    /**
+     * Returns when the group takes messages and all its copies follow.
+     *
+     * @param prefersFailover which of the two remedies for a blocked mirror is tried first
+     */
+    void recover(boolean prefersFailover) throws Exception {
+        deployment.heal();
+        mayFailOverToBlockedMirror = prefersFailover;
+        Deadline deadline = Deadline.after(Deadline.LIMIT);
+        while (true) {
+            for (String node : layout.nodes()) {
+                Optional<String> unused = deployment.start(node, Duration.ZERO);
+            }
+            long sinceNs = System.nanoTime();
+            if (awaitHealthy(Deadline.after(PATIENCE))) {
+                return;
+            }
+            transcript.note("operator sees: " + problem);
+            if (deadline.hasPassed()) {
+                fail("The operator cannot recover: " + problem);
+            }
+            if (!layout.isStandalone()) {
+                layout.sites().forEach(this::recoverCluster);
+            }
+            if (layout.hasTwoSites()) {
+                recoverLink(!ledger.since(sinceNs).isEmpty());
+            }
+        }
+    }
+
+    private void recoverCluster(String site) {
+        String path = "/broker-groups/" + GROUP + "/unclean-election";
+        try {
+            JsonNode preview = api(site).get(path);
+            if (preview.path("obstacle").asText().isEmpty()) {
+                command(site, path, Map.of("node", preview.path("to").asText()));
+            }
+        } catch (NodeApi.Refused e) {
+            transcript.note("operator at " + site + " is refused: " + e.getMessage());
+        }
+    }
+
+    private void recoverLink(boolean isWritable) throws Exception {
+        JsonNode link = linkStatus("b");
+        if (mayFailOverToBlockedMirror && link.path("detail").asText().contains("fail over")) {
+            mayFailOverToBlockedMirror = false;
+            for (String node : layout.nodes(link.path("primary").asText())) {
+                deployment.node(node).stop();
+            }
+            failOver(link.path("mirror").asText());
+            return;
+        }
+        for (String site : layout.sites()) {
+            Matcher advice = SITE_ADVICE.matcher(linkStatus(site).path("detail").asText());
+            if (advice.find() && siteCommand(advice.group(1), advice.group(2), advice.group(3))) {
+                return;
+            }
+        }
+        for (String site : layout.sites()) {
+            if (!isWritable && siteCommand("failover", "to", site)) {
+                return;
+            }
+        }
+    }
+
+    private JsonNode linkStatus(String site) {
+        try {
+            return api(site).get("/dr").path(0);
+        } catch (NodeApi.Refused e) {
+            return TextNode.valueOf(e.getMessage());
+        }
+    }
+
+    private boolean awaitHealthy(Deadline deadline) throws Exception {
+        long sinceNs = System.nanoTime();
+        boolean isHealthy =
+                deadline.await(() -> !ledger.since(sinceNs).isEmpty() && findProblem().isEmpty());
+        problem = isHealthy ? "" : findProblem().orElse("no send is acknowledged");
+        return isHealthy;
+    }
+
+    private Optional<String> findProblem() {
+        for (String node : layout.nodes()) {
+            if (!deployment.node(node).isRunning()) {
+                return Optional.of(node + " is not running");
+            }
+        }
+        String primary = layout.sites().getFirst();
+        if (layout.hasTwoSites()) {
+            for (String site : layout.sites()) {
+                JsonNode link = linkStatus(site);
+                if (!link.path("state").asText().equals("mirroring")
+                        || !link.path("detail").asText().isEmpty()) {
+                    return Optional.of("the link at " + site + " is " + link);
+                }
+                primary = link.path("primary").asText();
+            }
+        }
+        try {
+            JsonNode group = api(primary).get("/broker-groups/" + GROUP);
+            return layout.isStandalone() || group.path("inSync").size() == 3
+                    ? Optional.empty()
+                    : Optional.of("not all replicas are in sync: " + group);
+        } catch (NodeApi.Refused e) {
+            return Optional.of(e.getMessage());
+        }
+    }
+
+    private NodeApi api(String site) {
+        List<String> nodes = layout.nodes(site);
+        return deployment
+                .node(deployment.running(nodes).stream().findFirst().orElse(nodes.getFirst()))
+                .api();
+    }
+}

@@ -1,0 +1,5 @@
+/** A seeded generator of disk, power, clock and network accidents, on whole nodes. */
+@NullMarked
+package io.waystation.simulation.accident;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,265 @@
+package io.waystation.simulation.embedded;
+
+import io.waystation.broker.node.BrokerComponent;
+import io.waystation.controller.node.ControllerComponent;
+import io.waystation.drlink.DrLinkComponent;
+import io.waystation.launcher.config.Settings;
+import io.waystation.launcher.config.SettingsEditor;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.node.HomePreparation;
+import io.waystation.management.api.HttpApi;
+import io.waystation.nameserver.LocalNameServer;
+import io.waystation.raft.engine.SofaRaftGroups;
+import io.waystation.replication.masterslave.SyncStrategy;
+import io.waystation.replication.raft.RaftStrategy;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.mastership.Mastership;
+import io.waystation.spi.mastership.MastershipProvider;
+import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.store.GroupStoreProvider;
+import io.waystation.spi.transport.NodeTransport;
+import io.waystation.store.lmdb.LmdbGroupStoreProvider;
+import io.waystation.transport.TransportComponent;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.FrameworkUtil;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** A node with its home. One thread starts and stops it; any thread may call its API. */
+public final class EmbeddedNode {
+    private static final List<ComponentType> COMPONENTS =
+            Stream.of(
+                            TransportComponent.class,
+                            LmdbGroupStoreProvider.class,
+                            SofaRaftGroups.class,
+                            ControllerComponent.class,
+                            SyncStrategy.class,
+                            RaftStrategy.class,
+                            BrokerComponent.class,
+                            HttpApi.class,
+                            DrLinkComponent.class)
+                    .flatMap(member -> ComponentType.inModuleOf(member).stream())
+                    .toList();
+
+    private final NodeId id;
+    private final Home home;
+    private final LocalNameServer nameServer;
+    private final Partitions partitions;
+    private final Consumer<String> log;
+    private final StallingDisk disk = new StallingDisk();
+    private Duration clockOffset = Duration.ZERO;
+    private @Nullable ComponentRuntime runtime;
+    private volatile @Nullable NodeApi api;
+
+    /**
+     * @param nameServer shared by the nodes of a cluster
+     */
+    public EmbeddedNode(
+            Path directory,
+            Map<String, String> settings,
+            LocalNameServer nameServer,
+            Partitions partitions,
+            Consumer<String> log)
+            throws IOException {
+        id = new NodeId(settings.get("node.id"));
+        home = new Home(directory);
+        this.nameServer = nameServer;
+        this.partitions = partitions;
+        this.log = log;
+        Files.createDirectories(home.data());
+        Files.createDirectories(home.etc());
+        configure(settings);
+    }
+
+    /** Replaces the settings file. */
+    public void configure(Map<String, String> settings) throws IOException {
+        Files.write(
+                home.settings(),
+                new TreeMap<>(settings)
+                        .entrySet().stream()
+                                .map(each -> each.getKey() + "=" + each.getValue())
+                                .toList());
+    }
+
+    public NodeId id() {
+        return id;
+    }
+
+    public Path data() {
+        return home.data();
+    }
+
+    public boolean isRunning() {
+        return api != null;
+    }
+
+    /**
+     * @throws NodeApi.Refused if the node is not running
+     */
+    public NodeApi api() {
+        NodeApi current = api;
+        if (current == null) {
+            throw new NodeApi.Refused(id + " is not running");
+        }
+        return current;
+    }
+
+    /**
+     * Starts the node, or returns the message with which it refuses to start.
+     *
+     * @param brokerDelay by which the broker starts after the voter, as when it opens large stores
+     */
+    public Optional<String> start(Duration brokerDelay) throws Exception {
+        partitions.setIsolated(id, false);
+        try {
+            api = CapturedLogs.within(log, () -> activate(brokerDelay));
+            return Optional.empty();
+        } catch (InvocationTargetException | StartException e) {
+            Throwable cause = e instanceof StartException ? e : e.getCause();
+            if (cause instanceof Error error) {
+                throw error;
+            }
+            stop();
+            return Optional.of(cause.toString());
+        }
+    }
+
+    private NodeApi activate(Duration brokerDelay) throws Exception {
+        Settings settings = Settings.load(home.settings(), Map.of());
+        HomePreparation.run(home, settings);
+        Map<String, Object> properties = new HashMap<>(settings.values());
+        properties.put("advertised.address", settings.advertisedAddress());
+        properties.put("data.folder", home.data().toString());
+        properties.put("clock.offsetMs", clockOffset.toMillis());
+        runtime = new ComponentRuntime(home.root().resolve("felix"), properties, this::decorate);
+        offer(
+                RouteRegistry.class,
+                nameServer.registry(),
+                Map.of(
+                        "waystation.role",
+                        "nameserver",
+                        "waystation.endpoint",
+                        nameServer.endpoint()));
+        offer(
+                UnaryOperator.class,
+                new SettingsEditor(home, Map.of()),
+                Map.of("waystation.node", "settings"));
+        for (String report : List.of("problem", "duplicate")) {
+            Consumer<String> launcher = text -> log.accept("Status (" + report + "): " + text);
+            offer(Consumer.class, launcher, Map.of("waystation.node", report));
+        }
+        List<String> configured =
+                Stream.concat(
+                                Stream.of("node", "controller", "store", "transport"),
+                                settings.roles().stream().map(role -> role.word()))
+                        .map(name -> "io.waystation." + name)
+                        .toList();
+        runtime.activate(
+                COMPONENTS.stream()
+                        .filter(type -> configured.containsAll(type.configurations()))
+                        .toList(),
+                type -> {
+                    if (type == BrokerComponent.class) {
+                        LockSupport.parkNanos(brokerDelay.toNanos());
+                    }
+                });
+        return new NodeApi(
+                runtime.service(HttpApi.class).orElseThrow(),
+                Files.readString(data().resolve("local-key")).strip());
+    }
+
+    private <T> void offer(Class<T> type, T service, Map<String, Object> properties) {
+        runtime.context().registerService(type, service, FrameworkUtil.asDictionary(properties));
+    }
+
+    private Object decorate(Class<?> type, Object service) {
+        if (type == NodeTransport.class) {
+            return partitions.decorate((NodeTransport) service);
+        }
+        if (type == MastershipProvider.class) {
+            return skipHandOverOnCrash(MastershipProvider.class, service);
+        }
+        return type == GroupStoreProvider.class
+                ? disk.decorate((GroupStoreProvider) service)
+                : service;
+    }
+
+    /** A killed master would otherwise wait seconds for a hand-over that nobody receives. */
+    private Object skipHandOverOnCrash(Class<?> type, Object real) {
+        return ComponentRuntime.proxy(
+                type,
+                (_, method, arguments) -> {
+                    if (method.getName().equals("handOver") && partitions.isIsolated(id)) {
+                        return false;
+                    }
+                    Object result = ComponentRuntime.forward(method, real, arguments);
+                    return result instanceof Mastership
+                            ? skipHandOverOnCrash(Mastership.class, result)
+                            : result;
+                });
+    }
+
+    /** Begins a crash: nothing that the node does from now on reaches another node. */
+    public void isolate() {
+        api = null;
+        partitions.setIsolated(id, true);
+    }
+
+    /** Leaves the disk as it is at this instant, as a killed process does. */
+    public void kill() throws Exception {
+        isolate();
+        if (runtime != null) {
+            DiskImage image = DiskImage.of(data());
+            stop();
+            image.writeTo(data());
+        }
+    }
+
+    /** Shuts the node down in order. */
+    public void stop() throws Exception {
+        api = null;
+        disk.resume();
+        ComponentRuntime stopping = runtime;
+        runtime = null;
+        if (stopping != null) {
+            stopping.close();
+        }
+    }
+
+    /** Takes effect at the next start. */
+    public void setClockOffset(Duration offset) {
+        clockOffset = offset;
+    }
+
+    public void stallDisk() {
+        disk.stall();
+    }
+
+    public void resumeDisk() {
+        disk.resume();
+    }
+
+    /**
+     * Runs a command on the home of the stopped node, and returns its output.
+     *
+     * @throws NodeApi.Refused if it fails
+     */
+    public String execute(String... command) throws IOException {
+        return OfflineCommands.run(home.root(), List.of(command));
+    }
+}

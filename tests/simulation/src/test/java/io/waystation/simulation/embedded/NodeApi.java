@@ -1,0 +1,77 @@
+package io.waystation.simulation.embedded;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.management.api.ApiRequest;
+import io.waystation.management.api.HttpApi;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Calls the routes of a node's HTTP API, as the command line on its machine does. Thread-safe. */
+public final class NodeApi {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final HttpApi api;
+    private final String token;
+
+    /** An error response, or a node that is not running. */
+    public static final class Refused extends RuntimeException {
+        Refused(String message) {
+            super(message);
+        }
+    }
+
+    NodeApi(HttpApi api, String localKey) {
+        this.api = api;
+        token =
+                call("POST", "/session", Map.of(), "", Map.of("localKey", localKey))
+                        .path("token")
+                        .asText();
+    }
+
+    public JsonNode get(String path) {
+        return get(path, Map.of());
+    }
+
+    public JsonNode get(String path, Map<String, String> query) {
+        return call("GET", path, query, token, Map.of());
+    }
+
+    public JsonNode post(String path, Map<String, ?> body) {
+        return call("POST", path, Map.of(), token, body);
+    }
+
+    private JsonNode call(
+            String method,
+            String path,
+            Map<String, String> query,
+            String bearer,
+            Map<String, ?> body) {
+        try {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            AtomicInteger status = new AtomicInteger();
+            api.serve(
+                    new ApiRequest(method, path, query, "127.0.0.1"),
+                    bearer,
+                    new ByteArrayInputStream(
+                            method.equals("GET") ? new byte[0] : JSON.writeValueAsBytes(body)),
+                    (code, _) -> {
+                        status.set(code);
+                        return out;
+                    });
+            JsonNode response = JSON.readTree(out.toByteArray());
+            if (status.get() >= 400) {
+                throw new Refused(method + " " + path + ": " + response.path("message").asText());
+            }
+            return response;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.waystation.simulation.embedded;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+
+import io.waystation.launcher.Main;
+
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.Stream;
+
+/** Runs commands of the command line in this process, and undoes their effects on the process. */
+final class OfflineCommands {
+    private OfflineCommands() {}
+
+    /**
+     * @throws NodeApi.Refused with the command's output if its exit code is not 0
+     */
+    static synchronized String run(Path home, List<String> command) throws IOException {
+        Path installation = home.resolve("installation");
+        Files.createDirectories(installation.resolve("bundles"));
+        Files.createDirectories(installation.resolve("etc"));
+        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        Level level = root.getLevel();
+        Properties properties = (Properties) System.getProperties().clone();
+        System.setProperty("waystation.install", installation.toString());
+        try {
+            StringWriter text = new StringWriter();
+            PrintWriter out = new PrintWriter(text, true);
+            String[] arguments =
+                    Stream.concat(command.stream(), Stream.of("--home", home.toString()))
+                            .toArray(String[]::new);
+            if (Main.execute(out, out, arguments) != 0) {
+                throw new NodeApi.Refused(String.join(" ", command) + ": " + text);
+            }
+            return text.toString();
+        } finally {
+            System.setProperties(properties);
+            root.setLevel(level);
+        }
+    }
+}

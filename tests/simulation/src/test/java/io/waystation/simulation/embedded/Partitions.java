@@ -1,0 +1,127 @@
+package io.waystation.simulation.embedded;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.NodeChannel;
+import io.waystation.spi.transport.NodeTransport;
+
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Cuts links between the nodes of a cluster, above their real transports. Thread-safe. */
+public final class Partitions {
+    private final Set<Set<NodeId>> cutLinks = ConcurrentHashMap.newKeySet();
+    private final Set<NodeId> isolated = ConcurrentHashMap.newKeySet();
+    private final List<Filter> filters = new CopyOnWriteArrayList<>();
+
+    public void cut(NodeId first, NodeId second) {
+        cutLinks.add(Set.of(first, second));
+        filters.forEach(Filter::update);
+    }
+
+    /** Repairs the links that were {@linkplain #cut cut}. */
+    public void heal() {
+        cutLinks.clear();
+        filters.forEach(Filter::update);
+    }
+
+    boolean isIsolated(NodeId node) {
+        return isolated.contains(node);
+    }
+
+    void setIsolated(NodeId node, boolean isIsolated) {
+        if (isIsolated ? isolated.add(node) : isolated.remove(node)) {
+            filters.forEach(Filter::update);
+        }
+    }
+
+    NodeTransport decorate(NodeTransport real) {
+        return ComponentRuntime.proxy(
+                NodeTransport.class,
+                (_, method, arguments) ->
+                        method.getName().equals("open")
+                                ? open(real, (String) arguments[0], (ChannelListener) arguments[1])
+                                : ComponentRuntime.forward(method, real, arguments));
+    }
+
+    private NodeChannel open(NodeTransport transport, String name, ChannelListener listener) {
+        Filter filter = new Filter(transport.self(), listener);
+        filters.add(filter);
+        NodeChannel real = transport.open(name, filter);
+        return new NodeChannel() {
+            @Override
+            public boolean send(NodeId to, ByteBuffer message) {
+                return filter.passes(to) && real.send(to, message);
+            }
+
+            @Override
+            public boolean isConnected(NodeId node) {
+                return filter.passes(node) && real.isConnected(node);
+            }
+
+            @Override
+            public void close() {
+                filters.remove(filter);
+                real.close();
+            }
+        };
+    }
+
+    /** Presents a cut link to a listener as a lost connection. */
+    private final class Filter implements ChannelListener {
+        private final NodeId self;
+        private final ChannelListener listener;
+        private final Set<NodeId> connected = new HashSet<>();
+        private final Set<NodeId> reported = new HashSet<>();
+
+        Filter(NodeId self, ChannelListener listener) {
+            this.self = self;
+            this.listener = listener;
+        }
+
+        boolean passes(NodeId peer) {
+            return peer.equals(self)
+                    || !(isolated.contains(self)
+                            || isolated.contains(peer)
+                            || cutLinks.contains(Set.of(self, peer)));
+        }
+
+        synchronized void update() {
+            for (NodeId peer : List.copyOf(reported)) {
+                if (!connected.contains(peer) || !passes(peer)) {
+                    reported.remove(peer);
+                    listener.disconnected(peer);
+                }
+            }
+            for (NodeId peer : connected) {
+                if (passes(peer) && reported.add(peer)) {
+                    listener.connected(peer);
+                }
+            }
+        }
+
+        @Override
+        public synchronized void received(NodeId from, ByteBuffer message) {
+            update();
+            if (passes(from)) {
+                listener.received(from, message);
+            }
+        }
+
+        @Override
+        public synchronized void connected(NodeId peer) {
+            connected.add(peer);
+            update();
+        }
+
+        @Override
+        public synchronized void disconnected(NodeId peer) {
+            connected.remove(peer);
+            update();
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.waystation.simulation.embedded;
+
+import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.GroupStoreProvider;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Withholds the completion of every fsync of a node's logs while it is stalled. Thread-safe. */
+final class StallingDisk {
+    private final List<Runnable> withheld = new ArrayList<>();
+    private boolean isStalled;
+
+    synchronized void stall() {
+        isStalled = true;
+    }
+
+    synchronized void resume() {
+        isStalled = false;
+        withheld.forEach(Runnable::run);
+        withheld.clear();
+    }
+
+    private synchronized void complete(Runnable durable) {
+        if (isStalled) {
+            withheld.add(durable);
+        } else {
+            durable.run();
+        }
+    }
+
+    GroupStoreProvider decorate(GroupStoreProvider real) {
+        return decorate(GroupStoreProvider.class, real);
+    }
+
+    private <T> T decorate(Class<T> type, T real) {
+        return ComponentRuntime.proxy(
+                type,
+                (_, method, arguments) -> {
+                    if (type == MessageLog.class
+                            && arguments != null
+                            && arguments[arguments.length - 1] instanceof Runnable durable) {
+                        arguments[arguments.length - 1] = (Runnable) () -> complete(durable);
+                    }
+                    return switch (ComponentRuntime.forward(method, real, arguments)) {
+                        case GroupStore store -> decorate(GroupStore.class, store);
+                        case MessageLog log -> decorate(MessageLog.class, log);
+                        case Object other -> other;
+                        case null -> null;
+                    };
+                });
+    }
+}
