@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
@@ -15,18 +17,22 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Everything that the previous release offered to programs is still there. Additions pass. */
+/** Everything that a release offered to programs is still there. Additions pass. */
 final class BaselineTest {
 
-    static List<String> modules() {
-        return JavaApi.MODULES;
+    static Stream<Arguments> modules() {
+        return Stream.of(Released.values())
+                .flatMap(
+                        release ->
+                                JavaApi.modules(release).stream()
+                                        .map(module -> Arguments.of(release, module)));
     }
 
     @ParameterizedTest
     @MethodSource("modules")
-    void javaApiIsCompatible(String module) throws Exception {
+    void javaApiIsCompatible(Released release, String module) throws Exception {
         List<String> released =
-                Files.readAllLines(Release.RECORDED.resolve("api-" + module + ".txt"));
+                Files.readAllLines(release.recorded().resolve("api-" + module + ".txt"));
         assertEquals(
                 List.of(), breaks(Set.copyOf(released), JavaApi.describe(Release.CURRENT, module)));
     }
@@ -46,10 +52,11 @@ final class BaselineTest {
                 breaks(released, current));
     }
 
-    @Test
-    void commandsFlagsAndSettingsRemain() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void commandsFlagsAndSettingsRemain(Released release) throws Exception {
         Set<String> missing =
-                new TreeSet<>(Files.readAllLines(Release.RECORDED.resolve("cli.txt")));
+                new TreeSet<>(Files.readAllLines(release.recorded().resolve("cli.txt")));
         missing.removeAll(CommandSyntax.describe(Release.CURRENT));
         assertEquals(Set.of(), missing);
     }

@@ -18,7 +18,7 @@ final class CommandSyntax {
 
     static Set<String> describe(Release release) throws IOException, ReflectiveOperationException {
         Set<String> lines = new TreeSet<>();
-        try (URLClassLoader loader = release.classLoader()) {
+        try (URLClassLoader loader = release.classLoader("launcher")) {
             Object main =
                     loader.loadClass("io.waystation.launcher.Main").getConstructor().newInstance();
             describe(

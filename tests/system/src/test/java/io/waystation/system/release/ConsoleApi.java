@@ -81,6 +81,14 @@ public final class ConsoleApi implements AutoCloseable {
                 .body();
     }
 
+    JsonNode put(String path, Map<String, ?> body) throws IOException, InterruptedException {
+        return send(
+                request(path)
+                        .PUT(
+                                HttpRequest.BodyPublishers.ofString(
+                                        ThreeNodes.JSON.writeValueAsString(body))));
+    }
+
     JsonNode delete(String path) throws IOException, InterruptedException {
         return send(request(path).DELETE());
     }

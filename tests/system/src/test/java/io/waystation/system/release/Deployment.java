@@ -1,9 +1,13 @@
 package io.waystation.system.release;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.SiteLayout;
+import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.wire.Credentials;
@@ -12,10 +16,13 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Node processes that can each run either release. With strategy single, one standalone node. */
 final class Deployment implements AutoCloseable {
@@ -25,6 +32,12 @@ final class Deployment implements AutoCloseable {
     static final String GROUP = "g1";
 
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(1);
+
+    /** What either release logs when it cannot decode something. */
+    private static final Pattern UNDECODABLE =
+            Pattern.compile(
+                    "not understood|this version does not know|newer release|dropped a"
+                            + " message|(message|command|record) of (version|kind)");
 
     /** Fixtures must open on any later day, so nothing in them may expire. */
     private static final Map<String, String> SETTINGS =
@@ -41,18 +54,23 @@ final class Deployment implements AutoCloseable {
     private LocalCluster cluster;
 
     Deployment(Release release, String strategy, int groups, Path folder) {
-        this(release, strategy, strategy.equals(ClusterPlan.SINGLE) ? 1 : 3, groups, folder);
+        this(
+                release,
+                new ClusterPlan(
+                        strategy.equals(ClusterPlan.SINGLE) ? 1 : 3, groups, strategy, SETTINGS),
+                folder);
     }
 
-    Deployment(Release release, String strategy, int nodes, int groups, Path folder) {
+    private Deployment(Release release, ClusterPlan plan, Path folder) {
         this.folder = folder;
         this.release = release;
-        cluster =
-                LocalCluster.create(
-                        folder,
-                        new ClusterPlan(nodes, groups, strategy, SETTINGS),
-                        release.program(),
-                        line -> {});
+        cluster = LocalCluster.create(folder, plan, release.program(), line -> {});
+    }
+
+    /** Returns the linked one-node clusters a1 and b1. */
+    static Deployment ofTwoSites(Release release, String strategy, Path folder) {
+        return new Deployment(
+                release, new ClusterPlan(1, 1, strategy, SETTINGS, SiteLayout.TWO), folder);
     }
 
     /** Retries through elections and slow starts. */
@@ -67,6 +85,11 @@ final class Deployment implements AutoCloseable {
 
     LocalCluster cluster() {
         return cluster;
+    }
+
+    /** Returns the release that was installed last. */
+    Release release() {
+        return release;
     }
 
     Path folder() {
@@ -104,9 +127,56 @@ final class Deployment implements AutoCloseable {
 
     /** Runs an idempotent command on the first node until it succeeds. */
     String run(String... command) {
+        return runAt(nodes().getFirst(), command);
+    }
+
+    /** Runs an idempotent command on a node until it succeeds. */
+    String runAt(String node, String... command) {
         return eventually()
                 .atMost(COMMAND_TIMEOUT)
-                .until(() -> release.run(folder.resolve(FIRST), command), output -> true);
+                .until(() -> release.run(folder.resolve(node), command), output -> true);
+    }
+
+    int featureLevel(String node) throws IOException {
+        return ThreeNodes.JSON
+                .readTree(runAt(node, "cluster", "status", "--json"))
+                .required("featureLevel")
+                .asInt();
+    }
+
+    /** Waits until the mirror site follows the primary. */
+    void awaitMirroring() {
+        cluster.start(TIMEOUT);
+    }
+
+    /** Makes a site the primary, and waits until the other one mirrors it. */
+    void switchOver(String site) {
+        awaitMirroring();
+        runAt(site + "1", "dr", "switchover", "--to", site, "--yes");
+        awaitMirroring();
+    }
+
+    /** Enforces TLS, and saves the CA as the operator would for clients. */
+    void enforceTls(ConsoleApi api) throws IOException {
+        for (String mode : List.of("permissive", "enforcing")) {
+            eventually().until(() -> api.put("/tls/mode", Map.of("mode", mode)).isObject());
+            eventually()
+                    .until(
+                            () -> api.get("/tls").path("nodes").findValuesAsText("mode"),
+                            Collections.nCopies(nodes().size(), mode)::equals);
+        }
+        Files.writeString(folder.resolve(Fixture.AUTHORITY), run("tls", "ca"));
+        cluster.awaitInSync(TIMEOUT);
+    }
+
+    void assertNothingWasUndecodable() throws IOException {
+        for (String node : nodes()) {
+            assertEquals(List.of(), log(node).stream().filter(UNDECODABLE.asPredicate()).toList());
+        }
+    }
+
+    List<String> log(String node) throws IOException {
+        return Files.readAllLines(folder.resolve(node).resolve("log/waystation.log"));
     }
 
     /** Runs a command of the current release once. */
@@ -115,13 +185,17 @@ final class Deployment implements AutoCloseable {
     }
 
     Waystation connect() {
-        return Waystation.connect(
-                ClientOptions.of(cluster.nameServers())
-                        .credentials(new Credentials(ConsoleApi.USER, ConsoleApi.SECRET)));
+        return Waystation.connect(clientOptions());
+    }
+
+    ClientOptions clientOptions() {
+        return ClientOptions.of(cluster.nameServers())
+                .tls(cluster.clientTls())
+                .credentials(new Credentials(ConsoleApi.USER, ConsoleApi.SECRET));
     }
 
     ConsoleApi api() throws IOException {
-        return new ConsoleApi(folder.resolve(FIRST));
+        return new ConsoleApi(folder.resolve(nodes().getFirst()));
     }
 
     @Override

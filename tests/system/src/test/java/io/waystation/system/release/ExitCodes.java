@@ -8,8 +8,6 @@ import java.util.List;
 /** The exit codes of commands that succeed, fail and are misused, on a standalone node. */
 final class ExitCodes {
 
-    static final Path GOLDEN = Release.RECORDED.resolve("exit-codes.txt");
-
     private static final List<String> RUNNING =
             List.of(
                     "status",
@@ -39,13 +37,33 @@ final class ExitCodes {
                     "quarantine remove 1",
                     "backup verify missing");
 
+    private static final List<String> RUNNING_AT_LEVEL_TWO =
+            List.of(
+                    "cluster status",
+                    "cluster finalize-upgrade",
+                    "cluster finalize-upgrade --ignore-node n9",
+                    "jms list",
+                    "jms browse MISSING",
+                    "tls status",
+                    "retention show missing",
+                    "backup create --group missing --to missing",
+                    "backup node-settings missing");
+
     private ExitCodes() {}
 
-    /** Runs each command and returns one line for it. */
-    static List<String> describe(Release release, Deployment nodes)
+    static Path golden(Released release) {
+        return release.recorded().resolve("exit-codes.txt");
+    }
+
+    /** Runs each command of a release with a tree's program, and returns one line for it. */
+    static List<String> describe(Released commands, Release release, Deployment nodes)
             throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
-        for (String command : RUNNING) {
+        List<String> running = new ArrayList<>(RUNNING);
+        if (commands.hasLevelTwo()) {
+            running.addAll(RUNNING_AT_LEVEL_TWO);
+        }
+        for (String command : running) {
             lines.add(
                     release.exitCode(
                                     nodes.folder().resolve(Deployment.FIRST),

@@ -23,19 +23,30 @@ import java.util.stream.Stream;
  */
 final class JavaApi {
 
-    static final List<String> MODULES = List.of("spi", "client", "wire");
     static final String ABSTRACT = ": abstract ";
     static final String EXTENSIBLE = ": extensible";
 
     private JavaApi() {}
 
+    /** Returns the modules of a release that programs are compiled against. */
+    static List<String> modules(Released release) {
+        return release.hasLevelTwo()
+                ? List.of("spi", "client", "wire", "jms-javax", "jms-jakarta")
+                : List.of("spi", "client", "wire");
+    }
+
     static Set<String> describe(Release release, String module)
             throws IOException, ReflectiveOperationException {
+        // Applications use the other JMS classes only through the standard interfaces.
+        String classes =
+                module.startsWith("jms-")
+                        ? "io/waystation/jms/[^-/]+\\.class"
+                        : "io/waystation/[^-]+\\.class";
         Set<String> lines = new TreeSet<>();
-        try (URLClassLoader loader = release.classLoader();
+        try (URLClassLoader loader = release.classLoader(module);
                 JarFile jar = new JarFile(release.jar(module).toFile())) {
             for (JarEntry entry : Collections.list(jar.entries())) {
-                if (entry.getName().matches("io/waystation/[^-]+\\.class")) {
+                if (entry.getName().matches(classes)) {
                     Class<?> type =
                             loader.loadClass(
                                     entry.getName().replace(".class", "").replace('/', '.'));

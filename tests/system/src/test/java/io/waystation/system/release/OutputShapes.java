@@ -9,9 +9,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The HTTP routes, JSON fields with their types, and table columns of a running fixture. */
+/**
+ * The HTTP routes, JSON fields with their types, table columns and metrics of a running fixture.
+ */
 final class OutputShapes {
 
     private static final List<String> PATHS =
@@ -63,12 +67,79 @@ final class OutputShapes {
                     "message find Orders --key key7",
                     "broker-group show g1");
 
+    private static final List<String> LEVEL_TWO_PATHS =
+            List.of(
+                    "/cluster",
+                    "/cluster/check",
+                    "/cluster/upgrade",
+                    "/tls",
+                    "/tokens",
+                    "/users",
+                    "/sessions",
+                    "/audit/verify",
+                    "/broker-groups/g1/retention",
+                    "/topics/Orders/queues",
+                    "/jms/queues",
+                    "/jms/queues/KEPT",
+                    "/jms/queues/KEPT/messages",
+                    "/jms/subscriptions",
+                    "/jms/transactions");
+    private static final List<String> LEVEL_TWO_COMMANDS =
+            List.of("backup list", "jms list", "jms subscriptions", "jms transactions");
+    private static final Pattern METRIC = Pattern.compile("(waystation_\\w+)(\\{.*})? .*");
+    private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
+
     private final Set<String> lines = new TreeSet<>();
 
     /** Paths of empty arrays and maps, which say nothing about the shape of their elements. */
     private final Set<String> empty = new TreeSet<>();
 
-    OutputShapes(Deployment nodes) throws IOException, InterruptedException {
+    OutputShapes(Fixture fixture, Deployment nodes) throws IOException, InterruptedException {
+        if (fixture.name().equals(Fixture.SITES)) {
+            addRequests(nodes, List.of("/dr", "/dr/nodes"));
+            addTable(nodes, "dr status");
+        } else {
+            addLevelOne(nodes);
+            if (fixture.release().hasLevelTwo()) {
+                addRequests(nodes, select(nodes, LEVEL_TWO_PATHS, List.of("/topology")));
+                for (String command : LEVEL_TWO_COMMANDS) {
+                    addTable(nodes, command);
+                }
+            }
+        }
+        if (fixture.release().hasLevelTwo()) {
+            addMetrics(nodes);
+        }
+    }
+
+    private void addRequests(Deployment nodes, List<String> paths) throws IOException {
+        try (ConsoleApi api = nodes.api()) {
+            api.signIn();
+            paths.forEach(path -> add("GET " + path + " $", api.get(path)));
+        }
+    }
+
+    /** Adds the metrics of all nodes, because some are reported by masters only. */
+    private void addMetrics(Deployment nodes) throws IOException, InterruptedException {
+        for (String node : nodes.nodes()) {
+            try (ConsoleApi api = new ConsoleApi(nodes.folder().resolve(node))) {
+                for (String line : api.metrics().lines().toList()) {
+                    Matcher sample = METRIC.matcher(line);
+                    if (sample.matches()) {
+                        lines.add("metric " + sample.group(1));
+                        LABEL.matcher(line)
+                                .results()
+                                .map(label -> "metric " + sample.group(1) + " " + label.group(1))
+                                .forEach(lines::add);
+                    } else if (line.startsWith("# TYPE waystation_")) {
+                        lines.add("metric type " + line.substring("# TYPE ".length()));
+                    }
+                }
+            }
+        }
+    }
+
+    private void addLevelOne(Deployment nodes) throws IOException, InterruptedException {
         try (ConsoleApi api = nodes.api()) {
             add("POST /session $", api.signIn());
             api.get("/openapi.json")
@@ -86,19 +157,19 @@ final class OutputShapes {
             new WriteRequests(api, this::add).send(nodes);
         }
         for (String command : select(nodes, COMMANDS, CLUSTER_COMMANDS)) {
-            addJson(nodes, command);
-            String[] columns =
-                    nodes.run(command.split(" ", -1))
-                            .lines()
-                            .findFirst()
-                            .orElse("")
-                            .split(" {2,}", -1);
-            for (int i = 0; i < columns.length; i++) {
-                lines.add("waystation " + command + " column " + (i + 1) + " " + columns[i]);
-            }
+            addTable(nodes, command);
         }
         for (String command : JSON_COMMANDS) {
             addJson(nodes, command);
+        }
+    }
+
+    private void addTable(Deployment nodes, String command) throws IOException {
+        addJson(nodes, command);
+        String[] columns =
+                nodes.run(command.split(" ", -1)).lines().findFirst().orElse("").split(" {2,}", -1);
+        for (int i = 0; i < columns.length; i++) {
+            lines.add("waystation " + command + " column " + (i + 1) + " " + columns[i]);
         }
     }
 

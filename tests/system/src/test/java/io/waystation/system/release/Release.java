@@ -8,6 +8,7 @@ import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.Locations;
 
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -17,25 +18,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** An installed tree: that of this build, or that of the previous release. */
+/** An installed tree: that of this build, or that of a {@link Released} commit. */
 record Release(Path tree) {
 
-    static final String PREVIOUS_COMMIT = "fe3234f";
     static final Release CURRENT = new Release(Locations.installation());
-
-    /** Fixtures and baselines that the previous release wrote. */
-    static final Path RECORDED =
-            Locations.root().resolve("tests/system/releases/" + PREVIOUS_COMMIT);
 
     private static final long COMMAND_MINUTES_MAX = 30;
 
-    /** Returns the tree that {@code -Dwaystation.previous} names, or builds it from git history. */
-    static synchronized Release previous() throws IOException, InterruptedException {
-        String given = System.getProperty("waystation.previous", "");
-        if (!given.isEmpty()) {
-            return new Release(Path.of(given));
-        }
-        Path source = Locations.root().resolve("tests/system/target/release-" + PREVIOUS_COMMIT);
+    /** Builds a commit from git history, unless an earlier test has. */
+    static synchronized Release build(String commit) throws IOException, InterruptedException {
+        Path source = Locations.root().resolve("tests/system/target/release-" + commit);
         Path built = source.resolve("built");
         if (Files.notExists(built)) {
             String archive = Files.createDirectories(source).resolve("source.tar").toString();
@@ -47,7 +39,7 @@ record Release(Path tree) {
                             "archive",
                             "-o",
                             archive,
-                            PREVIOUS_COMMIT));
+                            commit));
             execute(new ProcessBuilder("tar", "-xf", archive, "-C", source.toString()));
             execute(
                     new ProcessBuilder(
@@ -56,6 +48,7 @@ record Release(Path tree) {
                                     "-q",
                                     "package",
                                     "-DskipTests",
+                                    "-Dquick",
                                     "-pl",
                                     "installer",
                                     "-am")
@@ -98,7 +91,8 @@ record Release(Path tree) {
         return command;
     }
 
-    private static String execute(ProcessBuilder command) throws IOException, InterruptedException {
+    /** Runs a process that must succeed, and returns its standard output. */
+    static String execute(ProcessBuilder command) throws IOException, InterruptedException {
         Path out =
                 Files.createTempFile(
                         Files.createDirectories(Locations.servers()), "release", ".out");
@@ -118,23 +112,41 @@ record Release(Path tree) {
     }
 
     Path jar(String module) throws IOException {
-        return libraries().stream()
+        return jars(module.startsWith("jms-") ? "clients" : "lib").stream()
                 .filter(jar -> jar.toFile().getName().startsWith("waystation-" + module + "-"))
                 .findFirst()
                 .orElseThrow();
     }
 
-    /** Returns a class loader for the launcher and its libraries, isolated from the test's. */
-    URLClassLoader classLoader() throws IOException {
+    /** Returns the jar of the {@code javax} or the {@code jakarta} JMS API. */
+    static Path jmsApi(String flavour) {
+        try {
+            return Path.of(
+                    Class.forName(flavour + ".jms.Message")
+                            .getProtectionDomain()
+                            .getCodeSource()
+                            .getLocation()
+                            .toURI());
+        } catch (ClassNotFoundException | URISyntaxException e) {
+            throw new IllegalStateException(
+                    "The " + flavour + " JMS API is not on the class path", e);
+        }
+    }
+
+    /** Returns a class loader for a module and its libraries, isolated from the test's. */
+    URLClassLoader classLoader(String module) throws IOException {
         List<URL> urls = new ArrayList<>();
-        for (Path jar : libraries()) {
+        for (Path jar :
+                module.startsWith("jms-")
+                        ? List.of(jar(module), jmsApi(module.substring("jms-".length())))
+                        : jars("lib")) {
             urls.add(jar.toUri().toURL());
         }
         return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
-    private List<Path> libraries() throws IOException {
-        try (Stream<Path> files = Files.list(tree.resolve("lib"))) {
+    private List<Path> jars(String directory) throws IOException {
+        try (Stream<Path> files = Files.list(tree.resolve(directory))) {
             return files.filter(file -> file.toString().endsWith(".jar")).toList();
         }
     }

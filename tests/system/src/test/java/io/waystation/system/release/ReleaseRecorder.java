@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
@@ -26,124 +27,138 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Writes the fixtures and baselines with the previous release; see {@code
+ * Writes the fixtures and baselines with the latest release; see {@code
  * tests/system/releases/README.md}.
  */
 @EnabledIfSystemProperty(named = "waystation.record", matches = "true")
 final class ReleaseRecorder {
 
+    private static final Released RELEASE = Released.SECOND;
     private static final Duration DELAY = Duration.ofSeconds(30);
     private static final int UNCOMMITTED_SEND_MS = 400;
 
     @Test
     void baselines() throws Exception {
-        Files.createDirectories(Release.RECORDED);
-        for (String module : JavaApi.MODULES) {
+        Path directory = Files.createDirectories(RELEASE.recorded());
+        for (String module : JavaApi.modules(RELEASE)) {
             Files.write(
-                    Release.RECORDED.resolve("api-" + module + ".txt"),
-                    JavaApi.describe(Release.previous(), module));
+                    directory.resolve("api-" + module + ".txt"),
+                    JavaApi.describe(RELEASE.installed(), module));
         }
-        Files.write(
-                Release.RECORDED.resolve("cli.txt"), CommandSyntax.describe(Release.previous()));
-    }
-
-    @Test
-    void exitCodes(@TempDir Path folder) throws Exception {
-        try (Deployment nodes = new Deployment(Release.previous(), "single", 1, folder)) {
-            nodes.start();
-            nodes.run("node", "list");
-            Files.write(ExitCodes.GOLDEN, ExitCodes.describe(Release.previous(), nodes));
-        }
+        Files.write(directory.resolve("cli.txt"), CommandSyntax.describe(RELEASE.installed()));
     }
 
     @Test
     void standalone(@TempDir Path folder) throws Exception {
-        record(new Fixture("single"), folder);
+        record(new Fixture(RELEASE, "single"), folder);
     }
 
     @Test
     void sync(@TempDir Path folder) throws Exception {
-        record(new Fixture("sync"), folder);
+        record(new Fixture(RELEASE, "sync"), folder);
     }
 
     @Test
     void raft(@TempDir Path folder) throws Exception {
-        record(new Fixture("raft"), folder);
+        record(new Fixture(RELEASE, "raft"), folder);
+    }
+
+    @Test
+    void sites(@TempDir Path folder) throws Exception {
+        record(new Fixture(RELEASE, Fixture.SITES), folder);
     }
 
     /** Adds the requests that {@link OutputShapes} has gained, without replacing the fixtures. */
     @Test
     void addedShapes(@TempDir Path folder) throws Exception {
-        for (String strategy :
-                System.getProperty("strategies", "single,raft,sync").split(",", -1)) {
-            Fixture fixture = new Fixture(strategy);
-            try (Deployment nodes =
-                    new Deployment(Release.previous(), strategy, 1, folder.resolve(strategy))) {
+        for (String name :
+                System.getProperty("fixtures", "single,raft,sync,sites").split(",", -1)) {
+            Fixture fixture = new Fixture(RELEASE, name);
+            try (Deployment nodes = fixture.deploy(RELEASE.installed(), folder.resolve(name))) {
                 fixture.openAndVerify(nodes);
                 Set<String> lines = new TreeSet<>(Files.readAllLines(fixture.shapes()));
-                lines.addAll(new OutputShapes(nodes).lines());
+                lines.addAll(new OutputShapes(fixture, nodes).lines());
                 Files.write(fixture.shapes(), lines);
             }
         }
     }
 
     private static void record(Fixture fixture, Path folder) throws Exception {
-        Files.createDirectories(Release.RECORDED);
-        Fixture.Expected expected;
-        try (Deployment nodes = new Deployment(Release.previous(), fixture.strategy(), 1, folder)) {
+        Files.createDirectories(RELEASE.recorded());
+        try (Deployment nodes = fixture.deploy(RELEASE.installed(), folder)) {
             nodes.start();
-            if (fixture.strategy().equals("sync")) {
+            if (fixture.name().equals("sync")) {
                 quarantineATail(nodes);
             }
-            expected = populate(nodes);
-        }
-        assertTrue(
-                System.currentTimeMillis() < expected.data().dueMs(),
-                "the timer has already fired");
-        fixture.pack(folder, expected);
-        // The release that wrote the fixture must pass the same checks as its successors.
-        try (Deployment nodes =
-                new Deployment(
-                        Release.previous(), fixture.strategy(), 1, folder.resolve("reopened"))) {
-            fixture.openAndVerify(nodes);
-            Files.write(fixture.shapes(), new OutputShapes(nodes).lines());
+            Fixture.Expected expected = populate(fixture, nodes);
+            nodes.cluster().killAll();
+            assertTrue(
+                    System.currentTimeMillis() < expected.data().dueMs(),
+                    "the timer has already fired");
+            fixture.pack(folder, expected);
+            // The release that wrote the fixture must pass the same checks as its successors.
+            fixture.startAndVerify(nodes, expected);
+            Files.write(fixture.shapes(), new OutputShapes(fixture, nodes).lines());
+            if (nodes.isStandalone()) {
+                Files.write(
+                        ExitCodes.golden(RELEASE),
+                        ExitCodes.describe(RELEASE, RELEASE.installed(), nodes));
+            }
         }
     }
 
-    private static Fixture.Expected populate(Deployment nodes) throws Exception {
+    private static Fixture.Expected populate(Fixture fixture, Deployment nodes) throws Exception {
         try (ConsoleApi api = nodes.api();
                 Waystation client = nodes.connect()) {
             api.createUsers();
-            api.post("/access-control", Map.of("on", true));
-            nodes.reopen();
-            List<String> paths = new ArrayList<>(List.of("/client-users", "/topics/Orders"));
+            List<String> paths =
+                    new ArrayList<>(
+                            List.of("/client-users", "/topics/Orders", "/tokens", "/backups"));
+            Map<String, JsonNode> responses = new TreeMap<>();
+            if (fixture.name().equals(Fixture.SITES)) {
+                nodes.switchOver("b");
+                nodes.switchOver("a");
+            } else {
+                api.post("/access-control", Map.of("on", true));
+                nodes.reopen();
+            }
             if (!nodes.isStandalone()) {
-                nodes.run("config", "set", "group.g1.inSyncLagMs=2000");
+                nodes.run("config", "set", "group.g1.inSyncLagMs=2000", "group.g1.minZones=1");
                 paths.add("/configuration/history");
             }
-            api.get("/quarantine")
-                    .forEach(
-                            tail ->
-                                    paths.add(
-                                            "/quarantine/"
-                                                    + tail.path("id").asText()
-                                                    + "/messages?from=0"));
-            paths.add("/audit");
+            if (fixture.name().equals("raft")) {
+                createAndDeleteAGroup(nodes, api);
+                nodes.enforceTls(api);
+                responses.put("/tls", fields(api.get("/tls"), "mode"));
+            }
+            api.post("/tokens", Map.of("name", "monitoring"));
+            for (JsonNode tail : api.get("/quarantine")) {
+                paths.add("/quarantine/" + tail.path("id").asText() + "/messages?from=0");
+            }
+            paths.addAll(List.of("/audit", "/jms/queues/KEPT/messages"));
             nodes.run("group", "create", "Billing");
+            new JmsData(nodes, nodes.release(), "").write(api);
             SampleData data = SampleData.write(client, "", DELAY);
-            if (nodes.isStandalone()) {
-                nodes.run(
-                        "backup",
-                        "create",
-                        "--to",
-                        nodes.folder().resolve(Fixture.BACKUP).toString());
-            } else {
+            if (List.of("single", "raft").contains(fixture.name())) {
+                nodes.run("backup", "create", "--to=" + nodes.folder().resolve(Fixture.BACKUP));
+            }
+            if (!nodes.isStandalone()) {
                 nodes.cluster().awaitSameState(Deployment.GROUP, Deployment.TIMEOUT);
             }
-            Map<String, JsonNode> responses = new TreeMap<>();
             paths.forEach(path -> responses.put(path, api.get(path)));
+            responses.put("/cluster", fields(api.get("/cluster"), "featureLevel", "clusterId"));
             return new Fixture.Expected(data, responses);
         }
+    }
+
+    private static JsonNode fields(JsonNode object, String... names) {
+        return ((ObjectNode) object).retain(names);
+    }
+
+    private static void createAndDeleteAGroup(Deployment nodes, ConsoleApi api) {
+        nodes.run("broker-group", "create", "g2", "--members=n1", "--strategy=raft");
+        nodes.run("broker-group", "delete", "g2", "--force");
+        Deployment.eventually().until(() -> api.get("/topology").path("groups").size() == 1);
     }
 
     /** The first node appends a message that its paused slaves never store, and is replaced. */

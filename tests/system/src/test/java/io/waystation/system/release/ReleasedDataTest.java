@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.client.Waystation;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.ServerKind;
 
 import org.junit.jupiter.api.Tag;
@@ -23,54 +22,130 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Homes and a backup that the previous release wrote open whole, and scripts see the same output.
- */
+/** Homes and backups that earlier releases wrote open whole, and scripts see the same output. */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 final class ReleasedDataTest {
 
     @Test
-    void standaloneHome() throws IOException {
-        opensAndFinalizes("single");
+    void standaloneHome() throws Exception {
+        opensAndFinalizes(new Fixture(Released.FIRST, "single"));
     }
 
     @Test
-    void raftCluster() throws IOException {
-        opensAndFinalizes("raft");
+    void raftCluster() throws Exception {
+        opensAndFinalizes(new Fixture(Released.FIRST, "raft"));
     }
 
     @Test
     @Tag("full")
-    void syncClusterWithQuarantine() throws IOException {
-        opensAndFinalizes("sync");
+    @Tag("upgrade")
+    void syncClusterWithQuarantine() throws Exception {
+        opensAndFinalizes(new Fixture(Released.FIRST, "sync"));
     }
 
     @Test
     void backupRestoredToANewNode(@TempDir Path unpacked) throws Exception {
-        SampleData data = new Fixture("single").unpack(unpacked).data();
-        try (Deployment nodes = deploy("single");
-                Waystation client = nodes.connect()) {
-            nodes.run("backup", "restore", unpacked.resolve(Fixture.BACKUP).toString());
-            nodes.start();
-            data.verify(client);
-            assertEquals(FeatureLevel.LATEST.number(), status(nodes).path("featureLevel").asInt());
-            assertEquals(
-                    Files.readAllLines(ExitCodes.GOLDEN),
-                    ExitCodes.describe(Release.CURRENT, nodes));
+        restoresBackup(new Fixture(Released.FIRST, "single"), unpacked);
+    }
+
+    @Test
+    void standaloneHomeOfTheSecondRelease() throws Exception {
+        opensAndFinalizes(new Fixture(Released.SECOND, "single"));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void raftClusterWithTlsOfTheSecondRelease() throws Exception {
+        opensAndFinalizes(new Fixture(Released.SECOND, "raft"));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void syncClusterWithQuarantineOfTheSecondRelease() throws Exception {
+        opensAndFinalizes(new Fixture(Released.SECOND, "sync"));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void linkedSitesOfTheSecondRelease() throws Exception {
+        Fixture fixture = new Fixture(Released.SECOND, Fixture.SITES);
+        try (Deployment nodes = deploy(fixture)) {
+            fixture.openAndVerify(nodes);
+            assertSameOutput(fixture, nodes);
+            // The verification has made b the primary, and the mirror is finalized first.
+            nodes.runAt("a1", "cluster", "finalize-upgrade");
+            nodes.runAt("b1", "cluster", "finalize-upgrade");
+            nodes.switchOver("a");
         }
     }
 
-    private static void opensAndFinalizes(String strategy) throws IOException {
-        Fixture fixture = new Fixture(strategy);
-        try (Deployment nodes = deploy(strategy);
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void standaloneBackupOfTheSecondRelease(@TempDir Path unpacked) throws Exception {
+        restoresBackup(new Fixture(Released.SECOND, "single"), unpacked);
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void clusterBackupOfTheSecondRelease(@TempDir Path unpacked) throws Exception {
+        restoresBackup(new Fixture(Released.SECOND, "raft"), unpacked);
+    }
+
+    private static void restoresBackup(Fixture fixture, Path unpacked) throws Exception {
+        SampleData data = fixture.unpack(unpacked).data();
+        try (Deployment nodes = deploy(fixture);
+                ConsoleApi api = nodes.api();
+                Waystation client = nodes.connect()) {
+            for (String node : nodes.nodes()) {
+                nodes.runAt(node, "backup", "restore", unpacked.resolve(Fixture.BACKUP).toString());
+            }
+            nodes.reopen();
+            nodes.start();
+            data.verify(client);
+            assertEquals(FeatureLevel.LATEST.number(), nodes.featureLevel(Deployment.FIRST));
+            if (fixture.release().hasLevelTwo()) {
+                api.signIn();
+                new JmsData(nodes, Release.CURRENT, "").verify(api);
+            }
+            if (nodes.isStandalone()) {
+                assertEquals(
+                        Files.readAllLines(ExitCodes.golden(fixture.release())),
+                        ExitCodes.describe(fixture.release(), Release.CURRENT, nodes));
+            }
+        }
+    }
+
+    private static void assertSameOutput(Fixture fixture, Deployment nodes) throws IOException {
+        List<String> golden = Files.readAllLines(fixture.shapes());
+        Deployment.eventually()
+                .untilAsserted(
+                        () ->
+                                assertEquals(
+                                        List.of(),
+                                        new OutputShapes(fixture, nodes).missingOf(golden)));
+    }
+
+    /** Only the controller's stored topology knows that g2 was deleted. */
+    private static void assertDeletedGroupIsRemembered(Deployment nodes) {
+        String create = "broker-group create %s --members=n1 --strategy=raft --dry-run";
+        nodes.run(create.formatted("g3").split(" ", -1));
+        assertEquals(
+                1, nodes.attempt(Deployment.FIRST, create.formatted("g2").split(" ", -1)).code());
+    }
+
+    private static void opensAndFinalizes(Fixture fixture) throws Exception {
+        try (Deployment nodes = deploy(fixture);
                 ConsoleApi api = nodes.api()) {
             fixture.openAndVerify(nodes);
-            List<String> golden = Files.readAllLines(fixture.shapes());
-            Deployment.eventually()
-                    .untilAsserted(
-                            () ->
-                                    assertEquals(
-                                            List.of(), new OutputShapes(nodes).missingOf(golden)));
+            assertSameOutput(fixture, nodes);
+            if (fixture.equals(new Fixture(Released.SECOND, "raft"))) {
+                assertDeletedGroupIsRemembered(nodes);
+            }
 
             api.signIn();
             nodes.run("cluster", "finalize-upgrade", "--dry-run");
@@ -85,7 +160,7 @@ final class ReleasedDataTest {
                                     "finalize-upgrade",
                                     "--ignore-node=n9")
                             .code());
-            assertEquals(1, status(nodes).path("featureLevel").asInt());
+            assertEquals(fixture.release().level(), nodes.featureLevel(Deployment.FIRST));
 
             nodes.run("cluster", "finalize-upgrade");
             Deployment.eventually()
@@ -102,11 +177,7 @@ final class ReleasedDataTest {
         }
     }
 
-    private static JsonNode status(Deployment nodes) throws IOException {
-        return ThreeNodes.JSON.readTree(nodes.run("cluster", "status", "--json"));
-    }
-
-    private static Deployment deploy(String strategy) {
-        return new Deployment(Release.CURRENT, strategy, 1, ServerKind.WAYSTATION.emptyFolder());
+    private static Deployment deploy(Fixture fixture) {
+        return fixture.deploy(Release.CURRENT, ServerKind.WAYSTATION.emptyFolder());
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.client.Waystation;
+import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.system.drill.PlannedLoad;
 import io.waystation.system.server.CommandLine.Outcome;
@@ -13,88 +14,112 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
-import java.nio.file.Files;
 import java.time.Duration;
-import java.util.List;
-import java.util.regex.Pattern;
 
 /**
- * Three nodes of the previous release are upgraded one by one, downgraded, upgraded again and
+ * Three nodes of an earlier release are upgraded one by one, downgraded, upgraded again and
  * finalized, while a producer sends. No send fails and nothing is lost.
  */
 @Tag("full")
+@Tag("upgrade")
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 final class RollingUpgradeTest {
 
     private static final Duration DELAY = Duration.ofSeconds(30);
 
-    /** What either release logs when it cannot decode something. */
-    private static final Pattern UNDECODABLE =
-            Pattern.compile(
-                    "not understood|this version does not know|newer release|dropped a"
-                            + " message|(message|command|record) of (version|kind)");
-
     @Test
     void sync() throws Exception {
-        roll("sync", 3);
+        roll(Released.FIRST, "sync", 3);
     }
 
     @Test
     void raft() throws Exception {
-        roll("raft", 1);
+        roll(Released.FIRST, "raft", 1);
     }
 
     @Test
     void standalone() throws Exception {
-        roll("single", 1);
+        roll(Released.FIRST, "single", 1);
     }
 
-    private static void roll(String strategy, int groups) throws Exception {
-        Release previous = Release.previous();
+    @Test
+    void syncFromTheSecondRelease() throws Exception {
+        roll(Released.SECOND, "sync", 3);
+    }
+
+    @Test
+    void raftWithTlsFromTheSecondRelease() throws Exception {
+        roll(Released.SECOND, "raft", 1);
+    }
+
+    @Test
+    void standaloneFromTheSecondRelease() throws Exception {
+        roll(Released.SECOND, "single", 1);
+    }
+
+    private static void roll(Released from, String strategy, int groups) throws Exception {
         try (Deployment nodes =
                         new Deployment(
-                                previous, strategy, groups, ServerKind.WAYSTATION.emptyFolder());
+                                from.installed(),
+                                strategy,
+                                groups,
+                                ServerKind.WAYSTATION.emptyFolder());
                 ConsoleApi api = nodes.api()) {
             nodes.start();
-            try (Waystation client = nodes.connect();
-                    PlannedLoad load = new PlannedLoad(nodes.cluster().nameServers(), "Load")) {
-                SampleData fromOld = SampleData.write(client, "Old", DELAY);
-                installEverywhere(nodes, Release.CURRENT, load);
-                fromOld.verify(client);
+            if (from.hasLevelTwo()) {
                 api.createUsers();
-                SampleData fromNew = SampleData.write(client, "New", DELAY);
-
-                installEverywhere(nodes, previous, load);
-                fromNew.verify(client);
-                api.signIn();
-                assertTrue(
-                        api.get("/audit").findValuesAsText("action").contains("ADD_CLIENT_USER"));
-
-                installEverywhere(nodes, Release.CURRENT, load);
+                if (strategy.equals("raft")) {
+                    nodes.enforceTls(api);
+                }
+            }
+            try (PlannedLoad load = new PlannedLoad(nodes.clientOptions(), "Load")) {
+                upgradeDowngradeAndUpgrade(from, nodes, api, load);
+                assertEquals(from.level(), nodes.featureLevel(Deployment.FIRST));
                 nodes.run("cluster", "finalize-upgrade");
+                load.awaitMore();
+                // The first election and the first start at the new level.
+                nodes.install(Deployment.FIRST, Release.CURRENT);
                 load.awaitMore();
                 load.check();
             }
-            nodes.cluster()
-                    .plan()
-                    .placement()
-                    .forEach(
-                            group ->
-                                    nodes.cluster()
-                                            .awaitSameState(group.name(), Deployment.TIMEOUT));
-            for (String node : nodes.nodes()) {
-                List<String> log =
-                        Files.readAllLines(
-                                nodes.folder().resolve(node).resolve("log/waystation.log"));
-                assertEquals(List.of(), log.stream().filter(UNDECODABLE.asPredicate()).toList());
-                assertTrue(
-                        log.stream()
-                                .anyMatch(
-                                        line ->
-                                                line.contains(
-                                                        "Feature level " + FeatureLevel.LATEST)),
-                        node);
+            for (ClusterPlan.Group group : nodes.cluster().plan().placement()) {
+                nodes.cluster().awaitSameState(group.name(), Deployment.TIMEOUT);
             }
+            nodes.assertNothingWasUndecodable();
+            String finalized = "Feature level " + FeatureLevel.LATEST;
+            for (String node : nodes.nodes()) {
+                assertTrue(
+                        nodes.log(node).stream().anyMatch(line -> line.contains(finalized)), node);
+            }
+        }
+    }
+
+    private static void upgradeDowngradeAndUpgrade(
+            Released from, Deployment nodes, ConsoleApi api, PlannedLoad load) throws Exception {
+        Release previous = from.installed();
+        // The application keeps the JMS jar of the previous release.
+        JmsData jms = new JmsData(nodes, previous, "New");
+        try (Waystation client = nodes.connect()) {
+            SampleData fromOld = SampleData.write(client, "Old", DELAY);
+            installEverywhere(nodes, Release.CURRENT, load);
+            fromOld.verify(client);
+            if (from.hasLevelTwo()) {
+                api.signIn();
+                jms.write(api);
+            } else {
+                api.createUsers();
+            }
+            SampleData fromNew = SampleData.write(client, "New", DELAY);
+
+            installEverywhere(nodes, previous, load);
+            fromNew.verify(client);
+            api.signIn();
+            assertTrue(api.get("/audit").findValuesAsText("action").contains("ADD_CLIENT_USER"));
+            if (from.hasLevelTwo()) {
+                jms.verify(api);
+            }
+
+            installEverywhere(nodes, Release.CURRENT, load);
         }
     }
 

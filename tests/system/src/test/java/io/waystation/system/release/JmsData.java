@@ -1,0 +1,87 @@
+package io.waystation.system.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.Waystation;
+import io.waystation.system.server.Locations;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * JMS queues, a durable subscription, two prepared XA branches and a queue that is linked to a
+ * topic, written under one release and verified under another. Verification consumes the data.
+ *
+ * @param provider the release whose JMS jar the application uses
+ * @param name the prefix of all destinations
+ */
+record JmsData(Deployment nodes, Release provider, String name) {
+    private static final Path PROGRAM =
+            Locations.root().resolve("tests/system/src/test/resources/release/JmsSample.java");
+    private static final int MESSAGES_MAX = 77;
+
+    void write(ConsoleApi api) throws Exception {
+        nodes.run(
+                "jms",
+                "put",
+                name + "LINKED",
+                "messagesMax=" + MESSAGES_MAX,
+                "rocketmqTopic=" + name + "Bridged");
+        sendThroughTopic(api, "stored-text");
+        run("write");
+    }
+
+    void verify(ConsoleApi api) throws Exception {
+        run("verify");
+        // The queue has kept its message, its limit, and its position in the linked topic.
+        sendThroughTopic(api, "appended-text");
+        JsonNode messages = api.get(linkedQueue() + "/messages").path("messages");
+        assertEquals(2, messages.size(), messages::toString);
+        assertTrue(messages.get(0).toString().contains("stored-text"), messages::toString);
+        assertEquals(MESSAGES_MAX, api.get(linkedQueue()).findPath("messagesMax").asInt());
+    }
+
+    private String linkedQueue() {
+        return "/jms/queues/" + name + "LINKED";
+    }
+
+    private void sendThroughTopic(ConsoleApi api, String text) {
+        try (Waystation client = nodes.connect();
+                Producer producer =
+                        client.producer(ProducerOptions.group("Writer").timeoutMs(60_000))) {
+            producer.send(Message.of(name + "Bridged", text).withProperty("JMSBodyType", "text"));
+        }
+        Deployment.eventually()
+                .until(() -> api.get(linkedQueue() + "/messages").toString().contains(text));
+    }
+
+    private void run(String step) throws IOException, InterruptedException {
+        Path authority = nodes.folder().resolve(Fixture.AUTHORITY);
+        String url =
+                "waystation://%s?connectTimeoutMs=120000&user=%s&password=%s%s"
+                        .formatted(
+                                nodes.cluster().nameServers().replace(';', ','),
+                                ConsoleApi.USER,
+                                ConsoleApi.SECRET,
+                                Files.exists(authority) ? "&trustStore=" + authority : "");
+        Release.execute(
+                new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        provider.jar("jms-javax") + File.pathSeparator + Release.jmsApi("javax"),
+                        PROGRAM.toString(),
+                        step,
+                        url,
+                        name));
+    }
+}

@@ -1,0 +1,73 @@
+package io.waystation.system.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.client.Waystation;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.system.drill.PlannedLoad;
+import io.waystation.system.server.ServerKind;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+
+import java.time.Duration;
+
+/**
+ * Two linked sites of the second release are upgraded and finalized while a producer sends. Each
+ * release is the primary of the other on the way. No send fails and nothing is lost.
+ */
+@Tag("full")
+@Tag("upgrade")
+@DisabledIfSystemProperty(named = "server", matches = "rocketmq")
+final class SiteUpgradeTest {
+
+    @Test
+    void mirrorFirstThenPrimary() throws Exception {
+        Release previous = Released.SECOND.installed();
+        try (Deployment nodes =
+                        Deployment.ofTwoSites(
+                                previous, "sync", ServerKind.WAYSTATION.emptyFolder());
+                ConsoleApi api = nodes.api()) {
+            nodes.start();
+            api.createUsers();
+            try (Waystation client = nodes.connect();
+                    PlannedLoad load = new PlannedLoad(nodes.cluster().nameServers(), "Load")) {
+                SampleData data = SampleData.write(client, "Old", Duration.ofSeconds(30));
+                JmsData jms = new JmsData(nodes, previous, "Old");
+                jms.write(api);
+
+                nodes.install("b1", Release.CURRENT);
+                switchOver(nodes, "b", load);
+                // What the new release wrote as the primary must not prevent a downgrade.
+                nodes.install("b1", previous);
+                nodes.install("a1", Release.CURRENT);
+                switchOver(nodes, "a", load);
+                nodes.install("b1", Release.CURRENT);
+
+                for (String node : new String[] {"b1", "a1"}) {
+                    assertEquals(Released.SECOND.level(), nodes.featureLevel(node));
+                    nodes.runAt(node, "cluster", "finalize-upgrade");
+                    assertEquals(FeatureLevel.LATEST.number(), nodes.featureLevel(node));
+                    load.awaitMore();
+                    nodes.awaitMirroring();
+                }
+                switchOver(nodes, "b", load);
+                load.check();
+                data.verify(client);
+                api.signIn();
+                jms.verify(api);
+            }
+            nodes.assertNothingWasUndecodable();
+            for (String node : nodes.nodes()) {
+                assertEquals("[]", nodes.runAt(node, "quarantine", "list", "--json").strip());
+            }
+        }
+    }
+
+    private static void switchOver(Deployment nodes, String site, PlannedLoad load) {
+        load.awaitMore();
+        nodes.switchOver(site);
+        load.awaitMore();
+    }
+}
