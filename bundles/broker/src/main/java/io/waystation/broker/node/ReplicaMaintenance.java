@@ -3,6 +3,7 @@ package io.waystation.broker.node;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.scrub.ScrubTarget;
+import io.waystation.broker.replica.verify.CatchUpResult;
 import io.waystation.broker.replica.verify.ReplicaVerifier;
 import io.waystation.spi.Check;
 import io.waystation.spi.env.NodeClock;
@@ -19,6 +20,9 @@ import java.util.concurrent.locks.LockSupport;
 /** Backups and scrubbing of one open replica. Thread-safe. */
 public final class ReplicaMaintenance {
     private static final long CATCH_UP_TIMEOUT_MS = 30_000;
+
+    /** Longer than an ordinary failover. */
+    private static final long MASTER_TIMEOUT_MS = 10_000;
 
     private final BrokerOptions options;
     private final GroupEngine engine;
@@ -42,28 +46,40 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Writes a backup with everything that the group has committed. Blocks.
+     * Writes a backup with everything that the group has committed or, if no master responds, with
+     * this replica's whole log. Blocks.
      *
      * @param base an earlier backup of this replica; null for a full backup
      */
     public BackupSummary backup(Path directory, @Nullable Path base, BackupProgress progress) {
+        long startedMs = clock.wallMs();
+        Check.input(
+                !engine.site().state().entry().isStale(),
+                "Group %s is being seeded at this site; back it up at the primary",
+                options.group());
+        CatchUpResult catchUp =
+                verifier == null
+                        ? CatchUpResult.CAUGHT_UP
+                        : verifier.awaitCaughtUp(MASTER_TIMEOUT_MS, CATCH_UP_TIMEOUT_MS);
+        Check.input(
+                catchUp != CatchUpResult.IN_REPAIR,
+                "The replica of group %s on node %s is being repaired; back up another replica",
+                options.group(),
+                options.node());
+        Check.input(
+                catchUp != CatchUpResult.BEHIND,
+                "The replica of group %s on node %s did not catch up with its master within %s ms;"
+                        + " back up the master instead",
+                options.group(),
+                options.node(),
+                CATCH_UP_TIMEOUT_MS);
         BackupOrigin origin =
                 new BackupOrigin(
                         options.node(),
                         options.group(),
                         engine.strategy(options.strategy()),
-                        clock.wallMs());
-        Check.input(
-                !engine.site().state().entry().isStale(),
-                "Group %s is being seeded at this site; back it up at the primary",
-                options.group());
-        Check.input(
-                verifier == null || verifier.awaitCaughtUp(CATCH_UP_TIMEOUT_MS),
-                "The replica of group %s on node %s did not catch up with a master within %s ms;"
-                        + " back up the master instead",
-                options.group(),
-                options.node(),
-                CATCH_UP_TIMEOUT_MS);
+                        startedMs,
+                        catchUp == CatchUpResult.CAUGHT_UP);
         return base == null
                 ? store.backup(directory, origin, progress)
                 : store.backup(directory, base, origin, progress);

@@ -3,6 +3,7 @@ package io.waystation.controller.node;
 import io.waystation.controller.ConfigurationDocument;
 import io.waystation.controller.KeyValueStore;
 import io.waystation.controller.LocalVoter;
+import io.waystation.controller.LocalVoterState;
 import io.waystation.controller.MastershipAdmin;
 import io.waystation.controller.TopologyAdmin;
 import io.waystation.raft.RaftGroups;
@@ -98,6 +99,8 @@ public final class ControllerComponent {
                                 TopologyAdmin.class, node.mastership().topology(), null),
                         context.registerService(
                                 LocalVoter.class, (LocalVoter) node::isVoting, null),
+                        context.registerService(
+                                LocalVoterState.class, (LocalVoterState) node::appliedState, null),
                         context.registerService(MastershipProvider.class, node.mastership(), null),
                         context.registerService(
                                 MastershipAdmin.class, node.mastership().admin(), null),

@@ -1,5 +1,6 @@
 package io.waystation.controller.node;
 
+import io.waystation.controller.ControllerState;
 import io.waystation.controller.MasterLease.Moment;
 import io.waystation.controller.protocol.Message;
 import io.waystation.controller.protocol.MessageCodec;
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -67,6 +69,10 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
     boolean isVoting() {
         VoterSeat here = seat;
         return here != null && here.isRunning();
+    }
+
+    Optional<ControllerState> appliedState() {
+        return Optional.ofNullable(seat).flatMap(VoterSeat::appliedState);
     }
 
     NodeMastership mastership() {

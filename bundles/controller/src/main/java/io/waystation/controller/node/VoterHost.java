@@ -103,6 +103,10 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
         return machine.hasFailed();
     }
 
+    ControllerState state() {
+        return machine.state();
+    }
+
     /** Whether nothing was ever decided here. */
     boolean knowsNothing() {
         return machine.state().equals(ControllerState.EMPTY);

@@ -1,5 +1,6 @@
 package io.waystation.controller.node;
 
+import io.waystation.controller.ControllerState;
 import io.waystation.controller.protocol.Message.Newcomer;
 import io.waystation.controller.protocol.Message.RollCall;
 import io.waystation.controller.protocol.Message.ToVoter;
@@ -15,6 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -187,6 +189,12 @@ final class VoterSeat implements AutoCloseable {
     boolean isRunning() {
         VoterHost here = voter;
         return here != null && !here.hasFailed();
+    }
+
+    Optional<ControllerState> appliedState() {
+        return Optional.ofNullable(voter)
+                .filter(here -> !here.hasFailed() && !here.knowsNothing())
+                .map(VoterHost::state);
     }
 
     void disconnected(NodeId peer) {

@@ -4,6 +4,7 @@ import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.spi.WaystationException;
 import io.waystation.store.lmdb.backup.Backup;
+import io.waystation.store.lmdb.backup.BackupSet;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +19,31 @@ public final class StoredBackups {
     /** Returns the backups in a directory. */
     public static List<Backup> read(Path directory) {
         return reportingErrors(() -> Backup.in(directory.toAbsolutePath().normalize()));
+    }
+
+    /** Fails if a backup's manifest lists users and settings that are missing or damaged. */
+    public static void checkSettings(Path directory) {
+        boolean unused =
+                reportingErrors(
+                        () -> {
+                            BackupSet.in(directory).ifPresent(BackupSet::checkSettings);
+                            return true;
+                        });
+    }
+
+    /** Returns what the backup in a directory may lack, for the operator. */
+    public static List<String> warnings(Path directory) {
+        return reportingErrors(() -> BackupSet.in(directory))
+                .map(BackupSet::warnings)
+                .orElseGet(
+                        () ->
+                                read(directory).stream()
+                                        .filter(backup -> !backup.origin().isConfirmed())
+                                        .map(
+                                                backup ->
+                                                        backup.folder()
+                                                                + " was written without a master.")
+                                        .toList());
     }
 
     /** Verifies a backup and returns the number of its messages. */

@@ -2,6 +2,8 @@ package io.waystation.management.backup;
 
 import io.waystation.spi.store.BackupSummary;
 
+import java.util.Objects;
+
 /**
  * What is done with a backup of one group, as it goes on or ended.
  *
@@ -12,6 +14,7 @@ import io.waystation.spi.store.BackupSummary;
  * @param startedMs when it was asked for, ms since 1970
  * @param durationMs since then, until it ended
  * @param failure why it failed, for people; empty: it has not
+ * @param warning what a successful backup may lack, for people; empty if it is confirmed
  */
 public record BackupRun(
         long id,
@@ -26,7 +29,13 @@ public record BackupRun(
         long messages,
         long startedMs,
         long durationMs,
-        String failure) {
+        String failure,
+        String warning) {
+
+    /** The history of an earlier release has no warnings. */
+    public BackupRun {
+        warning = Objects.requireNonNullElse(warning, "");
+    }
 
     /** What is done. */
     public enum Kind {
@@ -47,7 +56,8 @@ public record BackupRun(
     }
 
     static BackupRun waiting(long id, Kind kind, String group, String folder, long nowMs) {
-        return new BackupRun(id, kind, group, folder, State.WAITING, 0, 0, 0, 0, 0, nowMs, 0, "");
+        return new BackupRun(
+                id, kind, group, folder, State.WAITING, 0, 0, 0, 0, 0, nowMs, 0, "", "");
     }
 
     public boolean isOver() {
@@ -68,11 +78,12 @@ public record BackupRun(
                 0,
                 startedMs,
                 nowMs - startedMs,
+                "",
                 "");
     }
 
-    BackupRun ended(BackupSummary backup, long counted, long nowMs) {
-        return ended(State.DONE, backup, counted, nowMs, "");
+    BackupRun ended(BackupSummary backup, long counted, String caveat, long nowMs) {
+        return ended(State.DONE, backup, counted, nowMs, caveat);
     }
 
     BackupRun failed(String why, long nowMs) {
@@ -93,6 +104,7 @@ public record BackupRun(
                 counted,
                 startedMs,
                 nowMs - startedMs,
-                why);
+                how == State.FAILED ? why : "",
+                how == State.FAILED ? "" : why);
     }
 }

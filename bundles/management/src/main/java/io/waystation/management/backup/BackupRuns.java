@@ -11,8 +11,10 @@ import io.waystation.management.transfer.SettingsBackup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.store.BackupArchive;
 import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupSets;
 import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.GroupBackups;
 import io.waystation.spi.store.StoredBackup;
@@ -21,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -31,7 +31,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Makes and checks backups, one after the other on a thread of its own. Any thread. */
 public final class BackupRuns implements AutoCloseable {
@@ -46,6 +45,7 @@ public final class BackupRuns implements AutoCloseable {
     private final InstantSource clock;
     private final BackupHistory history;
     private final SettingsBackup settings;
+    private final BackupLocationAlarm location;
     private final ExecutorService thread =
             Executors.newSingleThreadExecutor(
                     task -> Thread.ofPlatform().daemon().name("backups").unstarted(task));
@@ -60,7 +60,11 @@ public final class BackupRuns implements AutoCloseable {
     /** Who started a run and from where, for the audit log. */
     record Requester(String who, String from) {}
 
-    private record Result(BackupSummary backup, long messages) {}
+    private record Result(BackupSummary backup, long messages, String warning) {
+        static Result of(BackupJob.Written group) {
+            return new Result(group.summary(), 0, String.join(" ", group.warnings()));
+        }
+    }
 
     public BackupRuns(
             LocalBroker broker,
@@ -75,6 +79,20 @@ public final class BackupRuns implements AutoCloseable {
         this.gate = gate;
         this.shared = shared;
         this.clock = clock;
+        this.location = new BackupLocationAlarm(data);
+        history.list().reversed().stream()
+                .filter(run -> run.kind() == Kind.BACKUP && run.state() == BackupRun.State.DONE)
+                .findFirst()
+                .ifPresent(this::noteLocation);
+    }
+
+    /** Returns the alarms about the location of this node's backups. */
+    public NodeAlarmSource alarms() {
+        return location;
+    }
+
+    void setScheduledDirectory(Path directory) {
+        location.setScheduled(directory);
     }
 
     List<BackupRun> list() {
@@ -94,6 +112,15 @@ public final class BackupRuns implements AutoCloseable {
         return list().stream()
                 .filter(run -> ids.contains(run.id()) && run.state() != BackupRun.State.DONE)
                 .map(BackupRun::failure)
+                .findFirst();
+    }
+
+    /** Returns what one of these finished runs could not confirm. */
+    Optional<String> warning(List<BackupRun> begun) {
+        List<Long> ids = begun.stream().map(BackupRun::id).toList();
+        return list().stream()
+                .filter(run -> ids.contains(run.id()) && !run.warning().isEmpty())
+                .map(BackupRun::warning)
                 .findFirst();
     }
 
@@ -117,7 +144,7 @@ public final class BackupRuns implements AutoCloseable {
     }
 
     /**
-     * Makes a folder for each group and begins.
+     * Marks a directory as an incomplete backup, and begins to write its groups.
      *
      * @throws ManagementException INVALID when the folder holds something, FAILED when it cannot be
      *     made, CONFLICT while others are under way
@@ -125,7 +152,13 @@ public final class BackupRuns implements AutoCloseable {
     synchronized List<BackupRun> begin(
             List<GroupName> groups, Path folder, @Nullable Path base, Requester requester) {
         refuseSecond();
-        makeFolders(groups, folder);
+        BackupJob job =
+                new BackupJob(
+                        new BackupJob.Services(
+                                service(), archive(), broker.service(BackupSets.class), settings),
+                        groups,
+                        folder,
+                        base);
         return groups.stream()
                 .map(
                         group ->
@@ -134,20 +167,8 @@ public final class BackupRuns implements AutoCloseable {
                                         group,
                                         folder.resolve(group.value()),
                                         requester,
-                                        progress -> backUp(group, folder, base, progress)))
+                                        progress -> Result.of(job.write(group, progress))))
                 .toList();
-    }
-
-    /** A group that is newer than the base gets a full backup. */
-    private Result backUp(
-            GroupName group, Path folder, @Nullable Path base, BackupProgress progress) {
-        Path target = folder.resolve(group.value());
-        BackupSummary summary =
-                base == null || Files.notExists(base.resolve(group.value()))
-                        ? service().backup(group, target, progress)
-                        : service().backup(group, target, base.resolve(group.value()), progress);
-        settings.addTo(folder);
-        return new Result(summary, 0);
     }
 
     /**
@@ -169,7 +190,8 @@ public final class BackupRuns implements AutoCloseable {
                                         progress ->
                                                 new Result(
                                                         backup.summary(),
-                                                        archive.verify(backup.folder(), progress))))
+                                                        archive.verify(backup.folder(), progress),
+                                                        "")))
                 .toList();
     }
 
@@ -183,7 +205,7 @@ public final class BackupRuns implements AutoCloseable {
         BackupRun begun = history.add(Kind.RESTORE, order.group(), order.folder(), nowMs);
         end(
                 failure.isEmpty()
-                        ? begun.ended(new BackupSummary(order.position(), 0, 0), 0, nowMs)
+                        ? begun.ended(new BackupSummary(order.position(), 0, 0), 0, "", nowMs)
                         : begun.failed(failure, nowMs),
                 order.who(),
                 order.from());
@@ -193,25 +215,6 @@ public final class BackupRuns implements AutoCloseable {
         if (isBusy()) {
             throw new ManagementException(
                     Reason.CONFLICT, "Another backup is in progress; retry later");
-        }
-    }
-
-    private static void makeFolders(List<GroupName> groups, Path folder) {
-        try {
-            Files.createDirectories(folder);
-            try (Stream<Path> there = Files.list(folder)) {
-                if (there.findAny().isPresent()) {
-                    throw new ManagementException(
-                            Reason.INVALID,
-                            folder + " is not empty: each backup needs its own directory");
-                }
-            }
-            for (GroupName group : groups) {
-                Files.createDirectory(folder.resolve(group.value()));
-            }
-        } catch (IOException e) {
-            throw new ManagementException(
-                    Reason.FAILED, "The directory " + folder + " cannot be created: " + e, e);
         }
     }
 
@@ -235,7 +238,8 @@ public final class BackupRuns implements AutoCloseable {
                                 run[0] = run[0].copied(bytes, total, clock.millis());
                                 history.update(run[0]);
                             });
-            return run[0].ended(result.backup(), result.messages(), clock.millis());
+            return run[0].ended(
+                    result.backup(), result.messages(), result.warning(), clock.millis());
         } catch (WaystationException e) {
             return run[0].failed(String.valueOf(e.getMessage()), clock.millis());
         } catch (RuntimeException e) {
@@ -246,32 +250,34 @@ public final class BackupRuns implements AutoCloseable {
 
     private void end(BackupRun ended, String who, String from) {
         boolean isGood = ended.failure().isEmpty();
-        if (ended.kind() == Kind.BACKUP && !isGood) {
-            removeIfEmpty(Path.of(ended.folder()));
-        }
+        noteLocation(ended);
         String after = ended.folder() + " position=" + ended.position();
         try {
             gate.record(
                     who,
                     from,
                     ended.kind() + ENDED,
-                    new Change(ended.group(), "", after + " bytes=" + ended.bytesTotal()),
+                    new Change(
+                            ended.group(),
+                            "",
+                            after
+                                    + " bytes="
+                                    + ended.bytesTotal()
+                                    + (ended.warning().isEmpty() ? "" : " unconfirmed")),
                     isGood ? ActionGuard.DONE : Reason.FAILED + ": " + ended.failure());
         } finally {
             history.update(ended);
         }
 
-        if (ended.kind() == Kind.BACKUP) {
+        // An unconfirmed backup may be stale, so it does not clear an alarm.
+        if (ended.kind() == Kind.BACKUP && ended.warning().isEmpty()) {
             LastBackups.ended(shared, ended.group(), isGood, clock.millis());
         }
     }
 
-    /** So that the next try can have the same place. */
-    private static void removeIfEmpty(Path folder) {
-        try {
-            Files.deleteIfExists(folder);
-        } catch (IOException e) {
-            LOG.info("Failed to delete {} after its backup failed: {}", folder, e.toString());
+    private void noteLocation(BackupRun run) {
+        if (run.kind() == Kind.BACKUP && run.state() == BackupRun.State.DONE) {
+            location.setNewest(Path.of(run.folder()));
         }
     }
 

@@ -47,6 +47,7 @@ public final class BackupSchedule {
         this.interval = interval;
         this.keep = keep;
         this.clock = clock;
+        runs.setScheduledDirectory(directory);
     }
 
     /** Runs a backup if one is due, and blocks until it ends. Call it every few seconds. */
@@ -77,7 +78,8 @@ public final class BackupSchedule {
 
     private void backUp(List<GroupName> groups, Path set, @Nullable Path base)
             throws IOException, InterruptedException {
-        Optional<String> failure = runs.awaitFailure(runs.begin(groups, set, base, SCHEDULE));
+        List<BackupRun> begun = runs.begin(groups, set, base, SCHEDULE);
+        Optional<String> failure = runs.awaitFailure(begun);
         if (failure.isEmpty()) {
             failure = runs.awaitFailure(runs.check(runs.archive().in(set), SCHEDULE));
         }
@@ -85,6 +87,12 @@ public final class BackupSchedule {
         if (failure.isPresent()) {
             sets.delete(set);
             throw new IOException(failure.get());
+        }
+        Optional<String> warning = runs.warning(begun);
+        if (warning.isPresent()) {
+            // It may be stale, so it must not displace a confirmed backup.
+            sets.deleteUnverifiedBefore(set);
+            throw new IOException(set + " is kept, but is not confirmed. " + warning.get());
         }
         sets.complete(set, keep);
     }

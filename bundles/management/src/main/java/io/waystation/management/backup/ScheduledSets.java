@@ -43,9 +43,19 @@ record ScheduledSets(Path root, String node) {
     /** Marks a backup as verified. Then deletes the older ones that are incomplete or too many. */
     void complete(Path newest, int keep) throws IOException {
         DurableFiles.replace(newest.resolve(VERIFIED), "");
+        deleteUnverifiedBefore(newest);
         int kept = 1;
         for (Path set : newestFirst()) {
-            if (set.compareTo(newest) < 0 && (!isVerified(set) || ++kept > keep)) {
+            if (set.compareTo(newest) < 0 && ++kept > keep) {
+                delete(set);
+            }
+        }
+    }
+
+    /** Deletes the older backups that are incomplete or unconfirmed. */
+    void deleteUnverifiedBefore(Path newest) throws IOException {
+        for (Path set : newestFirst()) {
+            if (set.compareTo(newest) < 0 && !isVerified(set)) {
                 delete(set);
             }
         }

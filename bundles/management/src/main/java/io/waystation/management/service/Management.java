@@ -38,6 +38,7 @@ import io.waystation.management.state.PeriodicRefresh;
 import io.waystation.management.state.SecretFile;
 import io.waystation.management.topology.NodeAgent;
 import io.waystation.management.transfer.SettingsBackup;
+import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.console.ConsolePanel;
 import io.waystation.spi.topology.ClusterTopology;
@@ -47,6 +48,7 @@ import io.waystation.spi.transport.NodeTransport;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -109,6 +111,7 @@ public final class Management {
     private final ActionGuard gate;
     private final Cluster cluster;
     private final BackupRuns backups;
+    private final ServiceRegistration<NodeAlarmSource> backupAlarms;
     private final SettingsBackup settingsBackup;
     private final HistoryStore history;
     private final Sampler sampler;
@@ -169,6 +172,7 @@ public final class Management {
                         settingsBackup,
                         data,
                         clock);
+        backupAlarms = context.registerService(NodeAlarmSource.class, backups.alarms(), null);
         RestoreOrder.lookBack(data, backups::restored);
         history = HistoryStore.open(data.resolve("management"));
         new NodeAgent(context).serve(nodeCalls);
@@ -478,6 +482,7 @@ public final class Management {
     @Deactivate
     public void close() {
         boolean unused = localKey.take();
+        backupAlarms.unregister();
         backups.close();
         cluster.close();
         sampler.close();

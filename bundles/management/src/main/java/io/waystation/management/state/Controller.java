@@ -1,12 +1,14 @@
 package io.waystation.management.state;
 
 import io.waystation.controller.ConfigurationDocument;
+import io.waystation.controller.ControllerState;
 import io.waystation.controller.ControllerView;
 import io.waystation.controller.Election;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.KeyValueStore;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.LocalVoter;
+import io.waystation.controller.LocalVoterState;
 import io.waystation.controller.MastershipAdmin;
 import io.waystation.controller.TopologyAdmin;
 import io.waystation.controller.TopologyChange;
@@ -135,6 +137,14 @@ public final class Controller {
     public boolean isVoting() {
         return ask(LocalVoter.class, voter -> CompletableFuture.completedStage(voter.isRunning()))
                 .orElse(false);
+    }
+
+    /** Returns what this node's voter has applied, without asking a leader. It can be stale. */
+    public Optional<ControllerState> localState() {
+        return ask(
+                        LocalVoterState.class,
+                        voter -> CompletableFuture.completedStage(voter.applied()))
+                .flatMap(state -> state);
     }
 
     /**

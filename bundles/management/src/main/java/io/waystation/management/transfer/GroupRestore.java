@@ -22,10 +22,10 @@ import java.util.stream.Collectors;
  */
 record GroupRestore(Controller controller) {
     /** Returns each group's members as values of the configuration document. */
-    Map<String, String> members() {
+    static Map<String, String> members(Topology topology) {
         Map<String, String> members = new TreeMap<>();
-        controller.view().stream()
-                .flatMap(view -> view.state().topology().groups().values().stream())
+        topology.groups()
+                .values()
                 .forEach(
                         group ->
                                 members.put(

@@ -1,6 +1,8 @@
 package io.waystation.management.transfer;
 
 import io.waystation.controller.Configuration;
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.ControllerView;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.state.Controller;
@@ -39,6 +41,7 @@ public final class SettingsBackup {
     private static final String DOCUMENT_IMPORTED = "restored.configuration";
 
     private final KeyValueCache store;
+    private final Optional<Controller> controller;
     private final Optional<DocumentPart> document;
     private final Optional<GroupRestore> groups;
     private final Path data;
@@ -57,6 +60,7 @@ public final class SettingsBackup {
             Path data,
             String passphraseFile) {
         this.store = store;
+        this.controller = controller;
         this.document =
                 controller.map(cluster -> new DocumentPart(cluster, SettingsBackup::isPortable));
         this.groups = controller.map(GroupRestore::new);
@@ -71,21 +75,25 @@ public final class SettingsBackup {
                 && !key.endsWith("." + Configuration.MEMBERS);
     }
 
-    /** Adds the settings to a backup directory unless it has them. */
-    public void addTo(Path directory) {
+    /**
+     * Adds the settings to a backup directory unless it has them. Without a controller leader they
+     * come from this node's copies.
+     *
+     * @return a warning for the operator if the settings could not be confirmed
+     */
+    public Optional<String> addTo(Path directory) {
         Path file = directory.resolve(BackupSettings.IN_BACKUP);
         if (Files.exists(file)) {
-            return;
+            return Optional.empty();
         }
         try {
-            store.refresh();
+            Source source = source();
             Map<String, String> values = new TreeMap<>();
             for (SettingsSection section : SettingsSection.values()) {
                 values.putAll(section.select(store.now().values()));
             }
             Map<String, String> configuration =
-                    new TreeMap<>(document.flatMap(DocumentPart::read).orElse(Map.of()));
-            groups.map(GroupRestore::members).ifPresent(configuration::putAll);
+                    source.state().map(SettingsBackup::configuration).orElse(Map.of());
             byte[] node = Files.readAllBytes(data.resolveSibling("etc/waystation.properties"));
             new BackupSettings(values, configuration, new String(node, StandardCharsets.UTF_8))
                     .write(
@@ -94,12 +102,40 @@ public final class SettingsBackup {
                                     ? ""
                                     : BackupSettings.readPassphrase(
                                             data.resolveSibling(passphraseFile)));
+            return source.warning();
         } catch (IOException | ManagementException | WaystationException e) {
             throw new WaystationException(
                     Category.ERROR,
                     "The messages are backed up, but users and settings are not: " + e,
                     e);
         }
+    }
+
+    private record Source(Optional<ControllerState> state, Optional<String> warning) {}
+
+    private Source source() {
+        try {
+            store.refresh();
+            return new Source(
+                    controller.flatMap(Controller::view).map(ControllerView::state),
+                    Optional.empty());
+        } catch (ManagementException noLeader) {
+            Optional<ControllerState> local = controller.flatMap(Controller::localState);
+            String warning =
+                    "The controller had no leader. Users and settings are this node's copy and can"
+                            + " lack recent changes.";
+            String omitted =
+                    " Group options, such as retention, and the members of groups are missing,"
+                            + " because this node has no running voter.";
+            return new Source(local, Optional.of(local.isPresent() ? warning : warning + omitted));
+        }
+    }
+
+    private static Map<String, String> configuration(ControllerState state) {
+        Map<String, String> values = new TreeMap<>(state.configuration().values());
+        values.keySet().removeIf(key -> !isPortable(key));
+        values.putAll(GroupRestore.members(state.topology()));
+        return values;
     }
 
     /** Imports the groups and settings that a restore has left, if any. Call it periodically. */

@@ -46,7 +46,7 @@ final class ScheduledSetsTest {
         BackupHistory before = new BackupHistory(root);
         BackupRun done =
                 before.add(BackupRun.Kind.BACKUP, "g1", "/backups/一", 5)
-                        .ended(new BackupSummary(7, 2, 9), 0, 6);
+                        .ended(new BackupSummary(7, 2, 9), 0, "", 6);
         before.update(done);
         before.add(BackupRun.Kind.CHECK, "g1", "/backups/一", 8);
 
@@ -54,6 +54,31 @@ final class ScheduledSetsTest {
         assertEquals(done, after.list().getFirst());
         assertEquals(BackupRun.State.FAILED, after.list().getLast().state());
         assertEquals(3, after.add(BackupRun.Kind.BACKUP, "g1", "/next", 9).id());
+    }
+
+    @Test
+    void anUnconfirmedBackupReplacesOnlyEarlierUnconfirmedOnes() throws IOException {
+        ScheduledSets sets = new ScheduledSets(root, "n1");
+        Path confirmed = create(sets, 1);
+        sets.complete(confirmed, 1);
+        create(sets, 2);
+        Path newest = create(sets, 3);
+        sets.deleteUnverifiedBefore(newest);
+        try (Stream<Path> left = Files.list(root)) {
+            assertEquals(Set.of(confirmed, newest), Set.copyOf(left.toList()));
+        }
+    }
+
+    @Test
+    void aScheduledDirectoryInsideTheDataDirectoryIsFoundThroughLinks() throws IOException {
+        Path data = Files.createDirectory(root.resolve("data"));
+        BackupLocationAlarm location = new BackupLocationAlarm(data);
+        location.setScheduled(root.resolve("data-backups"));
+        assertEquals(0, location.alarms().size());
+
+        location.setScheduled(Files.createSymbolicLink(root.resolve("link"), data).resolve("new"));
+        location.setNewest(root.resolve("elsewhere"));
+        assertEquals(BackupLocationAlarm.KIND, location.alarms().getFirst().kind());
     }
 
     private static Path create(ScheduledSets sets, int second) throws IOException {

@@ -391,7 +391,7 @@ final class LmdbGroupStore implements GroupStore {
                 progress.copied(0, 0);
             }
             writeSnapshot(copied);
-            return new BackupWriter(copied, target, base, progress).write(origin);
+            return new BackupWriter(copied, target, base, progress).write(origin, messageLog);
         } finally {
             Snapshot.remove(copied);
             isBackedUp.set(false);

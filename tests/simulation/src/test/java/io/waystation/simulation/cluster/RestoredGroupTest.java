@@ -1,6 +1,7 @@
 package io.waystation.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,9 @@ import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.store.BackupOrigin;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.RestorePoint;
 
@@ -21,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -62,6 +67,59 @@ class RestoredGroupTest {
             restored.kill(N3);
             restored.wipe(N3);
             restored.start(N3);
+            send(restored);
+            assertHoldsExactlyTheExpected(restored);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sync", "raft"})
+    @Tag("full")
+    void aBackupOfTheOnlySurvivorRestoresEveryAcknowledgedMessage(String strategy)
+            throws Exception {
+        try (ThreeBrokers old = GroupOperator.startBrokers(directory.resolve("old"))) {
+            if (strategy.equals("raft")) {
+                new GroupOperator(old).changeStrategy(strategy);
+            }
+            send(old);
+            old.awaitEqual();
+            for (NodeId node : ThreeBrokers.NODES) {
+                old.kill(node);
+            }
+            old.startPartitioned(N3);
+            old.broker(N3)
+                    .maintenance()
+                    .backup(directory.resolve("backup"), null, (bytes, total) -> {});
+        }
+        Backup backup = Backup.in(directory.resolve("backup")).getFirst();
+        assertFalse(backup.origin().isConfirmed());
+        try (ThreeBrokers restored = restore(RestorePoint.endOf(backup), strategy, GAP)) {
+            send(restored);
+            assertHoldsExactlyTheExpected(restored);
+        }
+    }
+
+    @Test
+    void aRestoreReplaysTheLogTailOfAnUnconfirmedBackup() throws Exception {
+        try (ThreeBrokers old = GroupOperator.startBrokers(directory.resolve("old"))) {
+            send(old);
+            old.awaitEqual();
+        }
+        // A slave that has stored every frame, but has not learned that any is committed.
+        LmdbGroupStoreProvider stores =
+                new LmdbGroupStoreProvider(Map.of("store.state.bytesMax", 64L << 20));
+        Path source =
+                directory.resolve("old").resolve(N3.value()).resolve(ThreeBrokers.GROUP.value());
+        try (GroupStore master = stores.open(ThreeBrokers.GROUP, source);
+                GroupStore slave = stores.open(ThreeBrokers.GROUP, directory.resolve("slave"))) {
+            master.log().behind(0).forEach(frame -> slave.log().append(List.of(frame)));
+            slave.backup(
+                    directory.resolve("backup"),
+                    new BackupOrigin(N3, ThreeBrokers.GROUP, "sync", 0, false),
+                    (bytes, total) -> {});
+        }
+        Backup backup = Backup.in(directory.resolve("backup")).getFirst();
+        try (ThreeBrokers restored = restore(RestorePoint.endOf(backup), "sync", GAP)) {
             send(restored);
             assertHoldsExactlyTheExpected(restored);
         }

@@ -58,7 +58,8 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
         grid.addColumn(run -> numberOrNone(run.messages()))
                 .setHeader(getTranslation("messages.title"));
         grid.addColumn(BackupRun::folder).setHeader(getTranslation("backups.folder"));
-        grid.addColumn(BackupRun::failure).setHeader(getTranslation("backups.failure"));
+        grid.addColumn(run -> run.failure() + run.warning())
+                .setHeader(getTranslation("backups.failure"));
         widen(grid);
         action(Backups.CREATE_BACKUP, "create-backup", this::create);
         action(Backups.CHECK_BACKUP, "check-backup", this::check);
@@ -69,7 +70,7 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
     private Span state(BackupRun run) {
         Status status =
                 switch (run.state()) {
-                    case DONE -> Status.OK;
+                    case DONE -> run.warning().isEmpty() ? Status.OK : Status.WARNING;
                     case FAILED -> Status.ERROR;
                     case RUNNING -> Status.INFO;
                     case WAITING -> Status.NEUTRAL;

@@ -10,11 +10,16 @@ import java.util.concurrent.CompletableFuture;
  */
 final class CatchUp {
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
-    private long target = Long.MAX_VALUE;
+    private volatile long target = Long.MAX_VALUE;
 
     /** Completes with true when the replica has caught up. Thread-safe. */
     CompletableFuture<Boolean> result() {
         return result;
+    }
+
+    /** Returns whether a master has responded since the wait began. Thread-safe. */
+    boolean hasMaster() {
+        return target != Long.MAX_VALUE;
     }
 
     /** Notes a position that the master reported after the wait began. */

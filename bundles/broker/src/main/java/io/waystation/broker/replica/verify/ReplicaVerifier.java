@@ -63,7 +63,7 @@ public final class ReplicaVerifier implements AutoCloseable {
     private final PeerHealth health = new PeerHealth();
     private final DamagePolicy damage;
     private final GroupOptions defaults;
-    private @Nullable DivergenceRepair repair;
+    private volatile @Nullable DivergenceRepair repair;
 
     /** Changes whenever earlier responses must be ignored. */
     private long requestId;
@@ -112,10 +112,12 @@ public final class ReplicaVerifier implements AutoCloseable {
     }
 
     /**
-     * Blocks until this replica has applied all that is committed now; returns false at the
-     * timeout.
+     * Blocks until this replica has applied all that is committed now.
+     *
+     * @param masterTimeoutMs how long to wait for a master's response
+     * @param timeoutMs how long to wait in all
      */
-    public boolean awaitCaughtUp(long timeoutMs) {
+    public CatchUpResult awaitCaughtUp(long masterTimeoutMs, long timeoutMs) {
         CatchUp wait = new CatchUp();
         executor.execute(
                 () -> {
@@ -124,7 +126,18 @@ public final class ReplicaVerifier implements AutoCloseable {
                         catchUps.add(wait);
                     }
                 });
-        return wait.result().completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS).join();
+        wait.result()
+                .copy()
+                .completeOnTimeout(false, masterTimeoutMs, TimeUnit.MILLISECONDS)
+                .join();
+        long remainingMs = wait.hasMaster() ? timeoutMs - masterTimeoutMs : 0;
+        if (wait.result().completeOnTimeout(false, remainingMs, TimeUnit.MILLISECONDS).join()) {
+            return CatchUpResult.CAUGHT_UP;
+        }
+        if (repair != null) {
+            return CatchUpResult.IN_REPAIR;
+        }
+        return wait.hasMaster() ? CatchUpResult.BEHIND : CatchUpResult.NO_MASTER;
     }
 
     @Override
@@ -246,7 +259,7 @@ public final class ReplicaVerifier implements AutoCloseable {
                             ScrubTarget.alarm(
                                     peer,
                                     "It is rebuilt when the group can spare it. Check that node's"
-                                        + " log and disk."),
+                                            + " log and disk."),
                             ALARM_MS);
         }
         long throughIndex = Math.min(request.throughIndex(), store.appliedIndex());

@@ -59,7 +59,8 @@ public final class BackupCommand extends CommandGroup {
             description = {
                 "Creates a backup while the node serves clients.",
                 "It contains every message acknowledged before it started, and continues if this"
-                        + " command is interrupted."
+                        + " command is interrupted.",
+                "Without a master or a controller leader, it copies what the node has and warns."
             })
     static final class Create extends ConsoleCommand {
         private static final long POLL_INTERVAL_NS = 200_000_000;
@@ -110,6 +111,12 @@ public final class BackupCommand extends CommandGroup {
                 ours = look(client, begun);
             }
             print(ours, COLUMNS);
+            for (String warning : ours.findValuesAsText("warning")) {
+                if (!warning.isEmpty()) {
+                    err().println("Warning: " + warning);
+                }
+            }
+            err().flush();
             for (JsonNode run : ours) {
                 if (!run.path("failure").asText().isEmpty()) {
                     throw new StartException(run.path("failure").asText());
@@ -184,12 +191,15 @@ public final class BackupCommand extends CommandGroup {
 
         @Override
         public Integer call() {
+            java.util.List<Backup> backups = StoredBackups.read(folder);
+            StoredBackups.checkSettings(folder);
             passphrase.verify(folder);
             Table table = BackupTable.empty();
-            for (Backup backup : StoredBackups.read(folder)) {
+            for (Backup backup : backups) {
                 BackupTable.add(table, backup, StoredBackups.verify(backup), backup.folder());
             }
             System.out.print(json ? table.json() : table.text());
+            StoredBackups.warnings(folder).forEach(text -> System.err.println("Warning: " + text));
             return ExitCode.OK;
         }
     }

@@ -120,6 +120,12 @@ final class RestoreCommand implements Callable<Integer> {
         Home home = GlobalOptions.of(spec).home();
         Restore listed = new Restore(home, Settings.load(home.settings(), settings.overrides()));
         List<Backup> all = read(Stream.concat(Stream.of(directory), further.stream()));
+        if (!Boolean.FALSE.equals(withSettings)) {
+            StoredBackups.checkSettings(directory);
+        }
+        Stream.concat(Stream.of(directory), further.stream())
+                .flatMap(each -> StoredBackups.warnings(each).stream())
+                .forEach(warning -> System.err.println("Warning: " + warning));
         List<Backup> backups = listed.including(all, Map.of()).select(all);
         if (isDryRun) {
             return StoredBackups.reportingErrors(() -> run(listed, all, listed.replaced(backups)));

@@ -1,5 +1,6 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
@@ -35,9 +37,19 @@ public final class Backup {
         if (ManifestFile.isIn(folder)) {
             return List.of(new Backup(folder));
         }
+        Optional<BackupSet> set = BackupSet.in(folder);
+        if (set.isPresent()) {
+            return set.get().groups().stream().map(Backup::new).toList();
+        }
+        // Earlier releases wrote no manifest for the whole backup.
         List<Backup> backups = new ArrayList<>();
         for (Path each : Folders.list(folder)) {
             if (Files.isDirectory(each)) {
+                Check.input(
+                        Files.notExists(each.resolve(BackupSet.MEMBER_MARK)),
+                        "%s holds no complete backup: the manifest %s is missing",
+                        folder,
+                        folder.resolve(BackupSet.FILE_NAME));
                 backups.add(new Backup(each));
             }
         }
@@ -111,7 +123,7 @@ public final class Backup {
                     Category.ERROR,
                     "The backup in " + folder + " is damaged:\n" + String.join("\n", problems));
         }
-        return new StoredCopy(folder).countMessages();
+        return new StoredCopy(folder).countMessages() + LogTail.countMessages(folder);
     }
 
     /**
@@ -177,6 +189,9 @@ public final class Backup {
 
     void copyTo(Path aside) throws IOException {
         for (BackupFile file : manifest.files()) {
+            if (file.path().equals(BackupSet.MEMBER_MARK)) {
+                continue;
+            }
             Path target = path(file, aside);
             Folders.make(Folders.parent(target));
             String sha256 = HashedCopy.copy(path(file, folder), target, count -> {});

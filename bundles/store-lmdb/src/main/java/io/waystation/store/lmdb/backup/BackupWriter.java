@@ -2,6 +2,7 @@ package io.waystation.store.lmdb.backup;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.store.BackupSummary;
@@ -60,14 +61,20 @@ public final class BackupWriter {
     /**
      * Copies it all. Durable on return; on failure the folder is empty.
      *
+     * @param log of the snapshot's store; read if the origin is not confirmed
      * @throws WaystationException ({@code ERROR})
      */
-    public BackupSummary write(BackupOrigin origin) {
+    public BackupSummary write(BackupOrigin origin, MessageLog log) {
         checkEmpty(folder);
         try {
-            Folders.make(folder);
-            Manifest manifest =
-                    new Manifest(origin, new StoredCopy(snapshot).endPosition(), copyAll());
+            OwnerOnly.createDirectories(folder);
+            if (!origin.isConfirmed()) {
+                LogTail.write(snapshot, log);
+            }
+            if (Files.exists(folder.resolveSibling(BackupSet.FILE_NAME))) {
+                Files.createFile(snapshot.resolve(BackupSet.MEMBER_MARK));
+            }
+            Manifest manifest = new Manifest(origin, endPosition(), copyAll());
             ManifestFile.write(folder, manifest);
             return new BackupSummary(
                     manifest.position(), manifest.files().size(), manifest.bytes());
@@ -80,16 +87,22 @@ public final class BackupWriter {
         }
     }
 
+    private long endPosition() {
+        long[] end = {new StoredCopy(snapshot).endPosition()};
+        LogTail.visitRecords(snapshot, record -> end[0] = record.endPosition());
+        return end[0];
+    }
+
     private List<BackupFile> copyAll() throws IOException {
         List<Path> sources = files(snapshot);
         Map<Path, String> linked = new HashMap<>();
         for (Path source : sources) {
             Path target = folder.resolve(name(source));
-            Folders.make(Folders.parent(target));
+            OwnerOnly.createDirectories(Folders.parent(target));
             base.link(name(source), source, target).ifPresent(sha256 -> linked.put(source, sha256));
             bytesTotal += linked.containsKey(source) ? 0 : Files.size(source);
         }
-        long room = Files.getFileStore(folder).getUsableSpace();
+        long room = folder.toFile().getUsableSpace();
         if (bytesTotal > room) {
             throw new IOException(
                     "it needs " + bytesTotal + " bytes, but only " + room + " are free");
@@ -100,7 +113,7 @@ public final class BackupWriter {
             Path target = folder.resolve(name(source));
             String sha256 = linked.get(source);
             if (sha256 == null) {
-                sha256 = HashedCopy.copy(source, target, this::copied);
+                sha256 = HashedCopy.copy(source, target, this::copied, OwnerOnly.FILE);
                 Files.setLastModifiedTime(target, Files.getLastModifiedTime(source));
             }
             files.add(new BackupFile(name(source), Files.size(target), sha256));

@@ -8,9 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Set;
 import java.util.function.IntConsumer;
 
 /** Checksums of texts and files, and of what is copied. */
@@ -47,12 +49,15 @@ final class HashedCopy {
      * @param progress hears of each piece how long it is
      * @return the checksum of what was written
      */
-    static String copy(Path from, Path to, IntConsumer progress) throws IOException {
+    static String copy(Path from, Path to, IntConsumer progress, FileAttribute<?>... attributes)
+            throws IOException {
         MessageDigest digest = digest();
         try (InputStream in = Files.newInputStream(from);
                 FileChannel out =
                         FileChannel.open(
-                                to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                                to,
+                                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                                attributes)) {
             long synced = 0;
             byte[] buffer = new byte[BUFFER_BYTES];
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {

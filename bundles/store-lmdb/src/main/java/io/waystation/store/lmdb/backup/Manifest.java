@@ -24,8 +24,12 @@ import java.util.regex.Pattern;
 record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
     static final String FILE_NAME = "manifest";
 
-    private static final int VERSION = 1;
-    private static final String HEAD = "waystation-backup " + VERSION;
+    private static final String HEAD = "waystation-backup 1";
+
+    /** An unconfirmed backup. Earlier releases must refuse it: they would drop its log tail. */
+    private static final int VERSION = 2;
+
+    private static final String HEAD_UNCONFIRMED = "waystation-backup " + VERSION;
     private static final Pattern ANY_HEAD = Pattern.compile("waystation-backup ([0-9]{1,9})");
     private static final List<String> FACTS =
             List.of("node", "group", "strategy", "created", "position");
@@ -37,7 +41,8 @@ record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
     }
 
     String text() {
-        StringBuilder text = new StringBuilder(HEAD).append('\n');
+        StringBuilder text =
+                new StringBuilder(origin.isConfirmed() ? HEAD : HEAD_UNCONFIRMED).append('\n');
         List<Object> values =
                 List.of(
                         origin.node(),
@@ -72,11 +77,12 @@ record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
                 "it is damaged: its checksum does not match");
         List<String> lines = text.substring(0, end).lines().toList();
         Matcher head = ANY_HEAD.matcher(lines.getFirst());
-        if (head.matches()) {
+        if (head.matches() && !lines.getFirst().equals(HEAD)) {
             FormatVersion.check("it", Integer.parseInt(head.group(1)), VERSION);
         }
         Check.input(
-                lines.getFirst().equals(HEAD) && lines.size() > FACTS.size(),
+                List.of(HEAD, HEAD_UNCONFIRMED).contains(lines.getFirst())
+                        && lines.size() > FACTS.size(),
                 "it has an unsupported version: '%s'",
                 lines.getFirst());
         List<BackupFile> files = new ArrayList<>();
@@ -90,7 +96,8 @@ record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
                             new NodeId(fact(lines, 0)),
                             new GroupName(fact(lines, 1)),
                             fact(lines, 2),
-                            Instant.parse(fact(lines, 3)).toEpochMilli()),
+                            Instant.parse(fact(lines, 3)).toEpochMilli(),
+                            lines.getFirst().equals(HEAD)),
                     Long.parseLong(fact(lines, 4)),
                     List.copyOf(files));
         } catch (NumberFormatException | DateTimeParseException e) {

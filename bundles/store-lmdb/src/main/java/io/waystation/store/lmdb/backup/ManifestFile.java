@@ -16,7 +16,7 @@ final class ManifestFile {
     private ManifestFile() {}
 
     static void write(Path folder, Manifest manifest) throws IOException {
-        DurableFiles.replace(folder.resolve(Manifest.FILE_NAME), manifest.text());
+        DurableFiles.replace(folder.resolve(Manifest.FILE_NAME), manifest.text(), OwnerOnly.FILE);
     }
 
     static boolean isIn(Path folder) {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The state to which a group is restored: a snapshot, frames to replay on it, and a final frame in
@@ -32,6 +33,12 @@ public final class RestorePoint {
         static final End EMPTY = new End(0, 0, Term.NONE, 0);
 
         static End of(Backup backup) {
+            End[] end = {ofSnapshot(backup)};
+            LogTail.visit(backup.folder(), frame -> end[0] = end[0].after(frame));
+            return end[0];
+        }
+
+        static End ofSnapshot(Backup backup) {
             StoredCopy copy = new StoredCopy(backup.folder());
             StoredEnd end = copy.end();
             return new End(
@@ -82,23 +89,37 @@ public final class RestorePoint {
             return new RestorePoint(backup, backup, last);
         }
         End[] reached = {start(time, backup, base)};
-        new StoredCopy(backup.folder())
-                .visit(
-                        reached[0].index + 1,
-                        frame -> {
-                            End next = reached[0].after(frame);
-                            if (isAfter(next, time)) {
-                                return false;
-                            }
-                            reached[0] = next;
-                            return true;
-                        });
+        visit(
+                backup,
+                reached[0].index + 1,
+                frame -> {
+                    End next = reached[0].after(frame);
+                    if (isAfter(next, time)) {
+                        return false;
+                    }
+                    reached[0] = next;
+                    return true;
+                });
         Check.input(
                 reached[0].position > 0,
                 "Group %s had no data at %s",
                 backup.origin().group(),
                 time);
         return new RestorePoint(backup, base, reached[0]);
+    }
+
+    /** Visits the frames of the snapshot and then of the tail, until the visitor returns false. */
+    private static void visit(Backup backup, long fromIndex, Predicate<LogFrame> visitor) {
+        boolean[] continues = {true};
+        new StoredCopy(backup.folder())
+                .visit(fromIndex, frame -> continues[0] = visitor.test(frame));
+        LogTail.visit(
+                backup.folder(),
+                frame -> {
+                    if (continues[0] && frame.index() >= fromIndex) {
+                        continues[0] = visitor.test(frame);
+                    }
+                });
     }
 
     private static boolean isAfter(End end, Instant time) {
@@ -116,7 +137,7 @@ public final class RestorePoint {
                     time);
             return End.EMPTY;
         }
-        End start = End.of(base);
+        End start = End.ofSnapshot(base);
         Check.input(
                 !isAfter(start, time),
                 "The base %s has data from after %s. Use an earlier one",
@@ -167,15 +188,15 @@ public final class RestorePoint {
     }
 
     private void replay(Consumer<LogFrame> out) {
-        long first = snapshot == null ? 1 : End.of(snapshot).index + 1;
+        long first = snapshot == null ? 1 : End.ofSnapshot(snapshot).index + 1;
         if (first <= end.index) {
-            new StoredCopy(backup.folder())
-                    .visit(
-                            first,
-                            frame -> {
-                                out.accept(frame);
-                                return frame.index() < end.index;
-                            });
+            visit(
+                    backup,
+                    first,
+                    frame -> {
+                        out.accept(frame);
+                        return frame.index() < end.index;
+                    });
         }
     }
 

@@ -1,0 +1,123 @@
+package io.waystation.management.backup;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.transfer.SettingsBackup;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.store.BackupArchive;
+import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupSets;
+import io.waystation.spi.store.BackupSummary;
+import io.waystation.spi.store.GroupBackups;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Writes one backup directory: its groups in order, the settings, and last the manifest. */
+final class BackupJob {
+    private final Services services;
+    private final List<GroupName> groups;
+    private final Path directory;
+    private final @Nullable Path base;
+
+    // Confined to the thread that writes the groups:
+    private final List<String> warnings = new ArrayList<>();
+    private int written;
+
+    /** What a backup is written with. */
+    record Services(
+            GroupBackups groups, BackupArchive archive, BackupSets sets, SettingsBackup settings) {}
+
+    /**
+     * The backup of one group.
+     *
+     * @param warnings what it may lack; empty if it is confirmed to be current
+     */
+    record Written(BackupSummary summary, List<String> warnings) {}
+
+    /**
+     * Marks the directory as an incomplete backup.
+     *
+     * @throws ManagementException INVALID if it is not empty, FAILED if it cannot be written
+     */
+    BackupJob(Services services, List<GroupName> groups, Path directory, @Nullable Path base) {
+        this.services = services;
+        this.groups = groups;
+        this.directory = directory;
+        this.base = base;
+        try {
+            requireEmpty();
+            services.sets().begin(directory, groups);
+        } catch (IOException | WaystationException e) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "The directory " + directory + " cannot be created: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    private void requireEmpty() throws IOException {
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> entries = Files.list(directory)) {
+                if (entries.findAny().isPresent()) {
+                    throw new ManagementException(
+                            Reason.INVALID,
+                            directory + " is not empty: each backup needs its own directory");
+                }
+            }
+        }
+    }
+
+    /** Writes a group. Call it once for each group, in order, also after one has failed. */
+    Written write(GroupName group, BackupProgress progress) {
+        try {
+            Written result = writeGroup(group, progress);
+            warnings.addAll(result.warnings());
+            if (++written == groups.size()) {
+                services.sets().complete(directory, warnings);
+            }
+            return result;
+        } catch (RuntimeException e) {
+            if (written == 0 && group.equals(groups.getLast())) {
+                abandon(e);
+            }
+            throw e;
+        }
+    }
+
+    private void abandon(RuntimeException cause) {
+        try {
+            services.sets().abandon(directory);
+        } catch (WaystationException e) {
+            cause.addSuppressed(e);
+        }
+    }
+
+    /** A group that is newer than the base gets a full backup. */
+    private Written writeGroup(GroupName group, BackupProgress progress) {
+        Path target = directory.resolve(group.value());
+        BackupSummary summary =
+                base == null || Files.notExists(base.resolve(group.value()))
+                        ? services.groups().backup(group, target, progress)
+                        : services.groups()
+                                .backup(group, target, base.resolve(group.value()), progress);
+        List<String> found = new ArrayList<>();
+        if (!services.archive().in(target).getFirst().origin().isConfirmed()) {
+            found.add(
+                    "Group "
+                            + group
+                            + " had no reachable master. The backup holds this replica's whole log:"
+                            + " it can lack messages that only other replicas have, and can include"
+                            + " messages that were never acknowledged.");
+        }
+        services.settings().addTo(directory).ifPresent(found::add);
+        return new Written(summary, found);
+    }
+}

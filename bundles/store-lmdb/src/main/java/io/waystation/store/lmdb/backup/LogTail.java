@@ -1,0 +1,99 @@
+package io.waystation.store.lmdb.backup;
+
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.store.RestoreLog;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The frames that follow a backup's snapshot, as a {@link RestoreLog}. A replica without a master
+ * cannot tell which of its unapplied frames were acknowledged, so its backup includes them all.
+ */
+final class LogTail {
+    private LogTail() {}
+
+    /** Adds to a snapshot the frames that the log has beyond it. */
+    static void write(Path snapshot, MessageLog log) throws IOException {
+        long first = new StoredCopy(snapshot).end().index() + 1;
+        long last = log.bounds().lastIndex();
+        Map<Term, Long> lastOfTerm = new HashMap<>();
+        RestoreLog.write(
+                snapshot,
+                out -> {
+                    for (long index = first; index <= last; index++) {
+                        LogFrame frame = read(log, index);
+                        lastOfTerm.put(frame.term(), index);
+                        out.accept(frame);
+                    }
+                });
+        // A new master may have replaced frames meanwhile. Equal terms imply equal prefixes.
+        lastOfTerm.forEach(
+                (term, index) -> {
+                    if (!read(log, index).term().equals(term)) {
+                        throw replaced();
+                    }
+                });
+    }
+
+    private static LogFrame read(MessageLog log, long index) {
+        LogFrame frame = log.read(index);
+        if (frame == null) {
+            throw replaced();
+        }
+        return frame;
+    }
+
+    private static WaystationException replaced() {
+        return new WaystationException(
+                Category.RETRY, "a new master has replaced the end of the log; repeat the backup");
+    }
+
+    /** Visits the records in the tail of a backup or snapshot. */
+    static void visitRecords(Path directory, Consumer<BatchRecord> visitor) {
+        visit(
+                directory,
+                frame -> {
+                    if (frame.kind() == FrameKind.RECORD) {
+                        visitor.accept(BatchRecord.of(frame.payload()));
+                    }
+                });
+    }
+
+    /** Counts the messages in the tail of a backup. */
+    static long countMessages(Path directory) {
+        long[] messages = {0};
+        visitRecords(
+                directory,
+                record -> {
+                    BatchRecord.Entries entries = record.entries();
+                    while (entries.next()) {
+                        messages[0] += entries.kind() == EntryKind.MESSAGE ? 1 : 0;
+                    }
+                });
+        return messages[0];
+    }
+
+    /** Visits the tail of a backup or snapshot, if it has one. */
+    static void visit(Path directory, Consumer<LogFrame> visitor) {
+        try {
+            if (Files.exists(RestoreLog.in(directory))) {
+                RestoreLog.read(directory, visitor);
+            }
+        } catch (IOException e) {
+            throw new WaystationException(
+                    Category.ERROR, "Cannot read " + RestoreLog.in(directory) + ": " + e, e);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.waystation.store.lmdb.backup;
+
+import io.waystation.store.lmdb.env.Folders;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** The permissions of a backup, which holds messages and secrets. */
+final class OwnerOnly {
+    static final FileAttribute<?> FILE = attribute("rw-------");
+    private static final FileAttribute<?> DIRECTORY = attribute("rwx------");
+
+    private OwnerOnly() {}
+
+    private static FileAttribute<?> attribute(String permissions) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+    }
+
+    /** Durably creates a directory and its missing parents. Existing ones keep their mode. */
+    static void createDirectories(Path directory) throws IOException {
+        Files.createDirectories(directory, DIRECTORY);
+        Folders.make(directory);
+    }
+}
