@@ -18,7 +18,7 @@ final class ChannelEnd implements NodeChannel {
     private static final Logger LOG = LoggerFactory.getLogger(NodeChannel.class);
 
     private final String name;
-    private final int number;
+    private int number;
     private final ChannelListener listener;
     private final Consumer<ChannelEnd> closer;
     private final Map<NodeId, Route> routes = new ConcurrentHashMap<>();
@@ -40,6 +40,11 @@ final class ChannelEnd implements NodeChannel {
 
     int number() {
         return number;
+    }
+
+    /** Makes messages that peers sent before a suspension undeliverable. On the I/O thread. */
+    void renumber(int next) {
+        number = next;
     }
 
     @Override

@@ -165,6 +165,12 @@ final class Link extends ChannelInboundHandlerAdapter {
         tell(CLOSED, end);
     }
 
+    /** Closes an end towards the peer, and reports a disconnection to its listener. */
+    void suspended(ChannelEnd end) {
+        tell(CLOSED, end);
+        disconnect(end);
+    }
+
     private void tell(byte what, ChannelEnd end) {
         byte[] name = end.name().getBytes(StandardCharsets.UTF_8);
         control(

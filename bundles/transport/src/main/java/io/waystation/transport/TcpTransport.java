@@ -27,6 +27,7 @@ import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.spi.transport.PeerDirectory;
 import io.waystation.transport.features.PeerLevels;
+import io.waystation.transport.health.ChannelSuspension;
 import io.waystation.transport.tls.PeerTls;
 
 import org.jspecify.annotations.Nullable;
@@ -41,10 +42,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** Of a node of a cluster: a port for those that call this node, and calls to the others. */
 @SuppressWarnings("FutureReturnValueIgnored")
-public final class TcpTransport implements NodeTransport, PeerDirectory, AutoCloseable {
+public final class TcpTransport
+        implements NodeTransport, PeerDirectory, ChannelSuspension, AutoCloseable {
     /** After so long without a sound a peer counts as gone. */
     static final int SILENCE_MS_MAX = 3_000;
 
@@ -406,6 +409,13 @@ public final class TcpTransport implements NodeTransport, PeerDirectory, AutoClo
             if (nodes.forget(node)) {
                 onLoop(() -> stopDialing(node));
             }
+        }
+    }
+
+    @Override
+    public void suspendChannels(Predicate<String> names) {
+        if (!loop.isShuttingDown()) {
+            loop.execute(() -> switchboard.suspend(names, numbers::incrementAndGet));
         }
     }
 

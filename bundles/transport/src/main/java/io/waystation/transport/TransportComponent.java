@@ -18,6 +18,7 @@ import io.waystation.transport.alarm.TransportAlarms;
 import io.waystation.transport.clock.ClusterClock;
 import io.waystation.transport.clock.ShiftedClock;
 import io.waystation.transport.features.NodeFeatures;
+import io.waystation.transport.health.ChannelSuspension;
 import io.waystation.transport.tls.TlsService;
 
 import org.osgi.service.component.annotations.Activate;
@@ -35,6 +36,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Provides this node's transport, and the feature level that is negotiated over it. */
 @Component(
@@ -42,7 +44,11 @@ import java.util.function.Consumer;
         configurationPid = {"io.waystation.node", "io.waystation.transport"},
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class TransportComponent
-        implements NodeTransport, PeerDirectory, ClusterUpgrade, NodeAlarmSource {
+        implements NodeTransport,
+                PeerDirectory,
+                ClusterUpgrade,
+                NodeAlarmSource,
+                ChannelSuspension {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransportComponent.class);
 
@@ -254,6 +260,13 @@ public final class TransportComponent
     public void forget(Set<NodeId> removed) {
         if (transport instanceof TcpTransport tcp) {
             tcp.forget(removed);
+        }
+    }
+
+    @Override
+    public void suspendChannels(Predicate<String> names) {
+        if (transport instanceof TcpTransport tcp) {
+            tcp.suspendChannels(names);
         }
     }
 

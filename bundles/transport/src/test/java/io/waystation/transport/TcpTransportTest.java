@@ -63,6 +63,34 @@ class TcpTransportTest {
     }
 
     @Test
+    void aSuspendedChannelIsDisconnectedAtBothEndsUntilItResumes() {
+        try (Cluster cluster = Cluster.started(2)) {
+            Heard own = new Heard();
+            Heard peer = new Heard();
+            Heard other = new Heard();
+            NodeChannel suspended = cluster.transport("n1").open("c", own);
+            NodeChannel remote = cluster.transport("n2").open("c", peer);
+            cluster.transport("n1").open("other", other);
+            NodeChannel remoteOther = cluster.transport("n2").open("other", new Heard());
+            own.await("+n2");
+            peer.await("+n1");
+
+            cluster.transport("n1").suspendChannels("c"::equals);
+            own.await("+n2", "-n2");
+            peer.await("+n1", "-n1");
+            assertFalse(suspended.send(N2, text("lost")));
+            assertFalse(remote.send(N1, text("lost")));
+            assertTrue(remoteOther.send(N1, text("unaffected")));
+            other.await("+n2", "n2: unaffected");
+
+            cluster.transport("n1").suspendChannels(_ -> false);
+            peer.await("+n1", "-n1", "+n1");
+            assertTrue(remote.send(N1, text("again")));
+            own.await("+n2", "-n2", "+n2", "n2: again");
+        }
+    }
+
+    @Test
     void ordersEachSenderOfManyOnOneChannel() throws InterruptedException {
         try (Cluster cluster = Cluster.started(2)) {
             Heard heard = new Heard();

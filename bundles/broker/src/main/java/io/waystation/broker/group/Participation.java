@@ -3,6 +3,7 @@ package io.waystation.broker.group;
 import io.waystation.broker.group.GroupStatus.Role;
 import io.waystation.broker.group.Refusal.Reason;
 import io.waystation.broker.group.alarm.GroupAlarms;
+import io.waystation.broker.group.health.WatchedLog;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -31,7 +32,7 @@ final class Participation {
     private static final long STOP_LIMIT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final GroupSetup setup;
-    private final MessageLog log;
+    private final WatchedLog log;
     private final NodeEnvironment environment;
     private final SerialExecutor executor;
     private final LogEras eras;
@@ -100,7 +101,7 @@ final class Participation {
             GroupEvents events,
             Duties duties) {
         this.setup = setup;
-        this.log = log;
+        this.log = new WatchedLog(setup.group(), log);
         this.environment = environment;
         this.executor = executor;
         this.eras = eras;
@@ -111,6 +112,10 @@ final class Participation {
 
     GroupAlarms alarms() {
         return alarms;
+    }
+
+    WatchedLog log() {
+        return log;
     }
 
     @Nullable AttachedReplica attached() {

@@ -3,11 +3,14 @@ package io.waystation.broker.group;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.health.DiskActivity;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -106,6 +109,21 @@ public final class ReplicaControl {
         } else {
             handOver();
         }
+    }
+
+    /** Returns the progress of the log's writes. */
+    public List<DiskActivity> diskActivities() {
+        return participation.log().activities();
+    }
+
+    /** Returns the group's executor while this replica is master. */
+    public Optional<SerialExecutor> masterExecutor() {
+        return participation.isMaster() ? Optional.of(executor) : Optional.empty();
+    }
+
+    /** Returns the in-sync set as far as this replica knows it. */
+    public Set<NodeId> inSync() {
+        return participation.inSync();
     }
 
     /** Asks for another in-sync replica to become master if this one is. */

@@ -7,6 +7,7 @@ import io.waystation.broker.replica.scrub.Scrubber;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.health.DiskUser;
 import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.replication.GroupQuarantines;
 import io.waystation.spi.replication.ReplicationStrategy;
@@ -69,6 +70,7 @@ public final class BrokerComponent {
     private final NodeQuarantine quarantine;
     private final ServiceRegistration<GroupQuarantines> quarantines;
     private final ServiceRegistration<NodeAlarmSource> quarantineAlarm;
+    private final ServiceRegistration<?> health;
     private @Nullable ServiceRegistration<BrokerComponent> registration;
     private @Nullable ServiceRegistration<BrokerComponent> problem;
     private boolean isClosed;
@@ -125,6 +127,11 @@ public final class BrokerComponent {
                                 .filter(group -> node.site().links(group.name()))
                                 .toList();
         sites = context.registerService(SiteGroups.class, replicas, null);
+        health =
+                context.registerService(
+                        new String[] {DiskUser.class.getName(), NodeAlarmSource.class.getName()},
+                        new HostedHealth(groups::all),
+                        null);
         groups.onHealthChange(this::publishHealth);
         publishHealth();
         backups =
@@ -212,6 +219,7 @@ public final class BrokerComponent {
     @Deactivate
     public void close() {
         scrubber.close();
+        health.unregister();
         sites.unregister();
         backups.unregister();
         quarantines.unregister();

@@ -1,5 +1,6 @@
 package io.waystation.broker.node;
 
+import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.PlacementFolder;
 import io.waystation.broker.replica.RestoredStore;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,7 +44,7 @@ public final class HostedGroup implements AutoCloseable {
     private final HostedSite site;
     private final StoreRecovery recovery;
     private final Set<ReplicationStrategy> strategies = new LinkedHashSet<>();
-    private @Nullable Broker broker;
+    private volatile @Nullable Broker broker;
     private boolean isClosed;
     private final Consumer<String> whenReady;
     private volatile Runnable healthListener = () -> {};
@@ -135,6 +137,11 @@ public final class HostedGroup implements AutoCloseable {
     /** Null while its data is replaced. */
     public synchronized @Nullable Broker broker() {
         return broker;
+    }
+
+    /** Returns the open replica's engine without waiting for a change of strategy. */
+    Optional<GroupEngine> engine() {
+        return Optional.ofNullable(broker).map(open -> open.replica().engine());
     }
 
     /** As {@link Broker#attach}. */

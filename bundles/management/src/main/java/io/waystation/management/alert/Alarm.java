@@ -51,6 +51,8 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         NO_CONTROLLER,
         /** A broker group takes no messages. */
         NO_MASTER,
+        /** A node's disk has made no progress for as many seconds as the value says. */
+        DISK_STALLED,
         /** No replica on a node answers. */
         NODE_SILENT,
         /** A replica is not in sync, or far behind. */

@@ -80,6 +80,13 @@ public final class Monitoring {
         if (clock.millis() - sample.timeMs() > SAMPLE_AGE_MS_MAX || sample.groups().isEmpty()) {
             return Optional.of("No broker group is known to be reachable");
         }
+        if (sample.alarms().stream()
+                .anyMatch(
+                        alarm ->
+                                alarm.kind() == Alarm.Kind.DISK_STALLED
+                                        && alarm.of().equals(node))) {
+            return Optional.of("The disk of this node has stalled");
+        }
         for (BrokerGroup group : sample.groups()) {
             // Without a controller, a replica that does not respond is not even known by name.
             boolean mayBeOwn =

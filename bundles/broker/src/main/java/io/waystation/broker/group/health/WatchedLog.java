@@ -1,0 +1,111 @@
+package io.waystation.broker.group.health;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.health.DiskActivity;
+import io.waystation.spi.log.LogBounds;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.log.LogMeta;
+import io.waystation.spi.log.MessageLog;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The log that a strategy writes, with counts of the appends and fsyncs in flight. It has the
+ * thread rules of {@link MessageLog}; {@link #activities} is for any thread and never blocks.
+ */
+public final class WatchedLog implements MessageLog {
+    private final MessageLog log;
+    private final Operations appends;
+    private final Operations fsyncs;
+
+    public WatchedLog(GroupName group, MessageLog log) {
+        this.log = log;
+        this.appends = new Operations("a write to the log of group " + group);
+        this.fsyncs = new Operations("an fsync of the log of group " + group);
+    }
+
+    /** Returns the progress of appends and fsyncs. */
+    public List<DiskActivity> activities() {
+        return List.of(appends.sample(), fsyncs.sample());
+    }
+
+    @Override
+    public void append(List<LogFrame> frames) {
+        appends.started.incrementAndGet();
+        try {
+            log.append(frames);
+        } finally {
+            appends.completed.incrementAndGet();
+        }
+    }
+
+    @Override
+    public void force(Runnable durable) {
+        fsyncs.started.incrementAndGet();
+        try {
+            log.force(
+                    () -> {
+                        fsyncs.completed.incrementAndGet();
+                        durable.run();
+                    });
+        } catch (RuntimeException e) {
+            // A failed fsync stops the replica, which is not a stall.
+            fsyncs.completed.set(fsyncs.started.get());
+            throw e;
+        }
+    }
+
+    @Override
+    public LogBounds bounds() {
+        return log.bounds();
+    }
+
+    @Override
+    public long appliedIndex() {
+        return log.appliedIndex();
+    }
+
+    @Override
+    public void truncateSuffix(long lastIndexKept) {
+        log.truncateSuffix(lastIndexKept);
+    }
+
+    @Override
+    public void truncatePrefix(long firstIndexKept) {
+        log.truncatePrefix(firstIndexKept);
+    }
+
+    @Override
+    public void reset(long nextIndex, long nextPosition) {
+        log.reset(nextIndex, nextPosition);
+    }
+
+    @Override
+    public @Nullable LogFrame read(long index) {
+        return log.read(index);
+    }
+
+    @Override
+    public long indexOf(long position) {
+        return log.indexOf(position);
+    }
+
+    @Override
+    public LogMeta meta() {
+        return log.meta();
+    }
+
+    private record Operations(String name, AtomicLong started, AtomicLong completed) {
+        Operations(String name) {
+            this(name, new AtomicLong(), new AtomicLong());
+        }
+
+        DiskActivity sample() {
+            long done = completed.get();
+            return new DiskActivity(name, started.get() > done, done);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.group.GroupEngine;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.health.DiskActivity;
+import io.waystation.spi.health.DiskUser;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reports the progress and the faults of this node's replicas. Thread-safe; never blocks. */
+final class HostedHealth implements DiskUser, NodeAlarmSource {
+    private final Supplier<Collection<HostedGroup>> groups;
+
+    HostedHealth(Supplier<Collection<HostedGroup>> groups) {
+        this.groups = groups;
+    }
+
+    private Stream<GroupEngine> engines() {
+        return groups.get().stream().flatMap(group -> group.engine().stream());
+    }
+
+    @Override
+    public List<DiskActivity> activities() {
+        return engines().flatMap(engine -> engine.control().diskActivities().stream()).toList();
+    }
+
+    /** Only masters are watched: a slave's thread may copy a large tail to the quarantine. */
+    @Override
+    public Map<String, SerialExecutor> executors() {
+        Map<String, SerialExecutor> executors = new HashMap<>();
+        for (GroupEngine engine : engines().toList()) {
+            String name = "the master of group " + engine.setup().group();
+            engine.control().masterExecutor().ifPresent(executor -> executors.put(name, executor));
+        }
+        return executors;
+    }
+
+    @Override
+    public Set<NodeId> successors() {
+        return engines()
+                .flatMap(engine -> engine.control().inSync().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Consoles find replicas by their routes, which stopped replicas and mirrors do not have. */
+    @Override
+    public List<ReplicaAlarm> alarms() {
+        List<ReplicaAlarm> alarms = new ArrayList<>();
+        for (HostedGroup hosted : groups.get()) {
+            String group = hosted.options().group().value();
+            String stopReason = hosted.stopReason();
+            if (stopReason != null) {
+                String message = "The replica of group " + group + " has stopped: " + stopReason;
+                alarms.add(new ReplicaAlarm("REPLICA_STOPPED", group, 0, message));
+            }
+            hosted
+                    .engine()
+                    .filter(engine -> stopReason != null || !engine.site().fence().isOwner())
+                    .stream()
+                    .flatMap(engine -> engine.alarms().list().stream())
+                    .forEach(alarm -> alarms.add(ofGroup(group, alarm)));
+        }
+        return alarms;
+    }
+
+    private static ReplicaAlarm ofGroup(String group, ReplicaAlarm alarm) {
+        return new ReplicaAlarm(
+                alarm.kind(),
+                (group + " " + alarm.subject()).strip(),
+                alarm.value(),
+                "Group " + group + ": " + alarm.message());
+    }
+}

@@ -1,0 +1,106 @@
+package io.waystation.transport.health;
+
+import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.health.DiskUser;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the {@link DiskWatchdog} on every node. Thread-safe. */
+@Component(
+        immediate = true,
+        configurationPid = "io.waystation.node",
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class DiskWatchdogComponent implements NodeAlarmSource {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskWatchdogComponent.class);
+
+    /** The node's settings; DS turns {@code _} into {@code .}. */
+    public @interface Settings {
+        String data_folder();
+
+        long disk_stallTimeoutMs();
+    }
+
+    private final List<DiskUser> users = new CopyOnWriteArrayList<>();
+    private final Executor logThread = threadPerTask("disk-watchdog-log");
+    private final ScheduledExecutorService ticker =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("disk-watchdog").factory());
+    private final DiskWatchdog watchdog;
+
+    @Activate
+    public DiskWatchdogComponent(
+            Settings settings,
+            @Reference NodeTransport transport,
+            @Reference ChannelSuspension suspension) {
+        watchdog =
+                new DiskWatchdog(
+                        settings.disk_stallTimeoutMs(),
+                        transport,
+                        suspension,
+                        () -> users,
+                        new DiskWatchdog.Io(
+                                DiskProbe.of(Path.of(settings.data_folder())),
+                                threadPerTask("disk-probe"),
+                                logThread));
+        Future<?> unused =
+                ticker.scheduleWithFixedDelay(
+                        this::tick,
+                        DiskWatchdog.TICK_MS,
+                        DiskWatchdog.TICK_MS,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    /** Platform threads, because a blocked virtual thread would hold one of few carriers. */
+    private static Executor threadPerTask(String name) {
+        return task -> Thread.ofPlatform().daemon().name(name).start(task);
+    }
+
+    private void tick() {
+        try {
+            watchdog.tick();
+        } catch (RuntimeException e) {
+            logThread.execute(() -> LOG.error("Failed to check the disk's progress", e));
+        }
+    }
+
+    /** Watches a component from now on. */
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public void addUser(DiskUser user) {
+        users.add(user);
+    }
+
+    /** Stops watching a component. */
+    public void removeUser(DiskUser user) {
+        users.remove(user);
+    }
+
+    @Override
+    public List<ReplicaAlarm> alarms() {
+        return watchdog.alarms();
+    }
+
+    @Deactivate
+    public void close() {
+        ticker.close();
+        watchdog.close();
+    }
+}

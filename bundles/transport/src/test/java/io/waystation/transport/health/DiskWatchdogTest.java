@@ -1,0 +1,223 @@
+package io.waystation.transport.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.health.DiskActivity;
+import io.waystation.spi.health.DiskUser;
+import io.waystation.spi.transport.ChannelListener;
+import io.waystation.spi.transport.NodeChannel;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Three watchdogs in one thread; a step is one tick of each. */
+class DiskWatchdogTest {
+    private static final int TIMEOUT_TICKS = 20;
+
+    private final Map<NodeId, Node> nodes = new LinkedHashMap<>();
+    private final Node n1 = new Node("n1");
+    private final Node n2 = new Node("n2");
+    private final Node n3 = new Node("n3");
+
+    @Test
+    void aStalledMasterWithdrawsAtTheTimeoutAndReturnsWithItsDisk() {
+        n1.successors = Set.of(n2.id);
+        n1.isLogWaiting = true;
+        steps(TIMEOUT_TICKS);
+        assertEquals(List.of(), n1.watchdog.alarms());
+        assertFalse(n1.isWithdrawn());
+
+        steps(1);
+        assertEquals("DISK_STALLED", n1.alarm().kind());
+        assertEquals(10, n1.alarm().value());
+        assertTrue(Stream.of("group/g1", "log0-g1", "controller").allMatch(n1.suspended));
+        assertTrue(Stream.of("management-calls", "disk-health").noneMatch(n1.suspended));
+
+        n1.isLogWaiting = false;
+        steps(1);
+        assertEquals(List.of(), n1.watchdog.alarms());
+        assertFalse(n1.isWithdrawn());
+    }
+
+    @Test
+    void aBusyLogIsNotAStall() {
+        n1.successors = Set.of(n2.id);
+        n1.isLogWaiting = true;
+        for (int i = 0; i < 5; i++) {
+            steps(TIMEOUT_TICKS);
+            n1.completed++;
+        }
+        assertEquals(List.of(), n1.watchdog.alarms());
+    }
+
+    @Test
+    void noNodeWithdrawsWhenAllDisksAreSlow() {
+        n1.successors = Set.of(n2.id, n3.id);
+        n1.isLogWaiting = true;
+        nodes.values().forEach(node -> node.probeTicks = TIMEOUT_TICKS / 2);
+        steps(10 * TIMEOUT_TICKS);
+        assertFalse(n1.isWithdrawn());
+        assertTrue(n1.alarm().message().contains("No healthy node can take over"));
+
+        n3.probeTicks = 0;
+        steps(TIMEOUT_TICKS);
+        assertTrue(n1.isWithdrawn());
+    }
+
+    @Test
+    void aPeerWhoseOwnLogWaitsIsNoSuccessor() {
+        n1.successors = Set.of(n2.id);
+        n1.isLogWaiting = true;
+        n2.isLogWaiting = true;
+        steps(3 * TIMEOUT_TICKS);
+        assertFalse(n1.isWithdrawn());
+    }
+
+    @Test
+    void aVoterStaysWhileTheQuorumNeedsIt() {
+        n1.successors = Set.of(n2.id);
+        n1.quorum = Set.of(n1.id, n2.id, n3.id);
+        n1.isLogWaiting = true;
+        n3.probeTicks = Integer.MAX_VALUE;
+        steps(3 * TIMEOUT_TICKS);
+        assertFalse(n1.isWithdrawn());
+
+        n3.probeTicks = 0;
+        steps(TIMEOUT_TICKS);
+        assertTrue(n1.isWithdrawn());
+    }
+
+    @Test
+    void theProbeFindsAStallOnAnIdleNode() {
+        n2.probeTicks = Integer.MAX_VALUE;
+        steps(TIMEOUT_TICKS + TIMEOUT_TICKS / 2 + 1);
+        assertTrue(n2.alarm().message().contains("an fsync in the data directory"));
+    }
+
+    @Test
+    void aBlockedExecutorIsAStall() {
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        try (SerialExecutor executor = new ThreadEnvironment((_, _) -> {}).executor("voter", 4)) {
+            assertTrue(executor.execute(disk::join));
+            n1.executors = Map.of("the voter", executor);
+            steps(TIMEOUT_TICKS + 1);
+            disk.complete(null);
+        }
+        assertTrue(n1.alarm().message().contains("the voter has made no progress"));
+    }
+
+    private void steps(int count) {
+        for (int i = 0; i < count; i++) {
+            nodes.values().forEach(Node::step);
+        }
+    }
+
+    private final class Node implements DiskUser, NodeTransport, NodeChannel {
+        final NodeId id;
+        final DiskWatchdog watchdog;
+        Predicate<String> suspended = _ -> false;
+        Set<NodeId> successors = Set.of();
+        Set<NodeId> quorum = Set.of();
+        Map<String, SerialExecutor> executors = Map.of();
+        boolean isLogWaiting;
+        long completed;
+        int probeTicks;
+        private Runnable probe;
+        private int probeAge;
+
+        Node(String name) {
+            id = new NodeId(name);
+            nodes.put(id, this);
+            watchdog =
+                    new DiskWatchdog(
+                            TIMEOUT_TICKS * DiskWatchdog.TICK_MS,
+                            this,
+                            names -> suspended = names,
+                            () -> List.of(this),
+                            new DiskWatchdog.Io(() -> true, task -> probe = task, _ -> {}));
+        }
+
+        void step() {
+            watchdog.tick();
+            if (probe != null && probeAge++ >= probeTicks) {
+                probe.run();
+                probe = null;
+                probeAge = 0;
+            }
+        }
+
+        boolean isWithdrawn() {
+            return suspended.test("mastership");
+        }
+
+        ReplicaAlarm alarm() {
+            return watchdog.alarms().getFirst();
+        }
+
+        @Override
+        public List<DiskActivity> activities() {
+            return List.of(new DiskActivity("the log", isLogWaiting, completed));
+        }
+
+        @Override
+        public Map<String, SerialExecutor> executors() {
+            return executors;
+        }
+
+        @Override
+        public Set<NodeId> successors() {
+            return successors;
+        }
+
+        @Override
+        public Set<NodeId> quorum() {
+            return quorum;
+        }
+
+        @Override
+        public NodeId self() {
+            return id;
+        }
+
+        @Override
+        public Set<NodeId> nodes() {
+            return nodes.keySet();
+        }
+
+        @Override
+        public NodeChannel open(String name, ChannelListener listener) {
+            return this;
+        }
+
+        @Override
+        public boolean send(NodeId to, ByteBuffer message) {
+            if (isConnected(to)) {
+                nodes.get(to).watchdog.received(id, message);
+            }
+            return isConnected(to);
+        }
+
+        @Override
+        public boolean isConnected(NodeId node) {
+            return !node.equals(id);
+        }
+
+        @Override
+        public void close() {}
+    }
+}
