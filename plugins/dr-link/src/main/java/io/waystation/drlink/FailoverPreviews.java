@@ -52,12 +52,10 @@ record FailoverPreviews(LinkOptions options, Topology topology) {
         };
     }
 
-    /** Message counts can be subtracted only if one log is a prefix of the other. */
     private long lostMessages(Sighting target, String otherSite) {
         return topology.lastKnown(otherSite, target.group().name())
-                .filter(peer -> peer.isPrimary() && target.mirrors(peer.status().epoch()))
+                .filter(peer -> peer.isPrimary() && target.hasPrefixOf(peer.status().epoch()))
                 .map(peer -> peer.status().committed())
-                .filter(end -> !target.group().problem().startsWith(MirrorFetcher.DIVERGED))
                 .map(end -> Math.max(0, end.messages() - target.status().committed().messages()))
                 .orElse(-1L);
     }

@@ -115,7 +115,10 @@ final class GroupLink implements AutoCloseable {
                                     options.peerSite(),
                                     Advice.failover(options.site(), context.name())));
         }
-        failover.promoteIfPrimaryIsLost();
+        // The voters bound the loss only for a prefix of the primary's log.
+        if (!fetcher.hasDiverged(own)) {
+            failover.promoteIfPrimaryIsLost();
+        }
         newGroups.claimIfSurvivor(own);
     }
 

@@ -172,7 +172,7 @@ record LinkStates(LinkOptions options, Topology topology) {
         Optional<Sighting> primary =
                 topology.lastKnown(epoch.primary(), group).filter(Sighting::isPrimary);
         Optional<Sighting> mirror =
-                topology.lastKnown(mirrorSite, group).filter(replica -> replica.mirrors(epoch));
+                topology.lastKnown(mirrorSite, group).filter(replica -> replica.hasPrefixOf(epoch));
         if (primary.isEmpty() || mirror.isEmpty()) {
             return DisasterRecovery.Lag.UNKNOWN;
         }

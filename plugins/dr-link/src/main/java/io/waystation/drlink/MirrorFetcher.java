@@ -11,19 +11,34 @@ import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.Future;
 
 /** On a mirror's master: fetches the other site's records and appends them. Thread-safe. */
-record MirrorFetcher(LinkContext context) {
+final class MirrorFetcher {
     /**
      * The start of the problem that a mirror reports when its log is no prefix of the primary's.
      */
     static final String DIVERGED = "The mirror has records that the primary lacks";
 
     private static final Logger LOG = LoggerFactory.getLogger(MirrorFetcher.class);
+
+    private final LinkContext context;
+
+    /** The epoch in which the primary was last seen to lack records of this log. */
+    private volatile @Nullable SiteEpoch divergedIn;
+
+    MirrorFetcher(LinkContext context) {
+        this.context = context;
+    }
+
+    /** Returns whether the log was no prefix of the primary's at the last contact. */
+    boolean hasDiverged(SiteStatus own) {
+        return own.role() == SiteRole.MIRROR && own.epoch().equals(divergedIn);
+    }
 
     /**
      * Follows the other site until either master or this site's epoch changes. One response is
@@ -34,6 +49,12 @@ record MirrorFetcher(LinkContext context) {
     void follow(Runnable progressed) {
         SiteStatus own = context.group().status().orElse(null);
         Sighting source = context.peer().orElse(null);
+        if (own == null || own.role() != SiteRole.MIRROR) {
+            divergedIn = null;
+        }
+        if (own != null && source == null && own.isMaster() && hasDiverged(own)) {
+            throw new WaystationException(Category.RETRY, DIVERGED);
+        }
         if (own == null || source == null || !shouldFollow(own, source)) {
             return;
         }
@@ -55,6 +76,7 @@ record MirrorFetcher(LinkContext context) {
                 }
                 break;
             }
+            divergedIn = null;
             if (appending != null) {
                 Workers.await(appending);
             }
@@ -158,22 +180,23 @@ record MirrorFetcher(LinkContext context) {
         boolean isSameEpoch = theirs.equals(own.epoch());
         // Within one epoch the mirror may be the better copy, so an operator decides.
         if (!source.isPrimary() || (isSameEpoch && match == LogSource.Match.DIVERGED)) {
-            throw diverged(source);
+            throw diverged(own, source);
         }
         long common = new ForkSearch(context, source).commonPosition();
         if (isSameEpoch && common != ForkSearch.UNKNOWN && common < own.committed().position()) {
-            throw diverged(source);
+            throw diverged(own, source);
         }
         Workers.await(context.group().authority().invalidate(theirs, common));
         LOG.info(
                 "Group {} cannot resume from its log (common position: {}) and will be seeded from"
-                    + " site {}",
+                        + " site {}",
                 context.name(),
                 common,
                 theirs.primary());
     }
 
-    private WaystationException diverged(Sighting source) {
+    private WaystationException diverged(SiteStatus own, Sighting source) {
+        divergedIn = own.epoch();
         return new WaystationException(
                 Category.ERROR,
                 source.isPrimary()

@@ -39,6 +39,11 @@ record Sighting(
         return isOpen() && status().obstacle().isEmpty();
     }
 
+    /** Returns whether the replica follows in this epoch, so that its lag can be computed. */
+    boolean hasPrefixOf(SiteEpoch epoch) {
+        return mirrors(epoch) && !group.problem().startsWith(MirrorFetcher.DIVERGED);
+    }
+
     /** Returns whether the replica is a mirror in this epoch. */
     boolean mirrors(SiteEpoch epoch) {
         return isOpen() && status().role() == SiteRole.MIRROR && status().epoch().equals(epoch);

@@ -10,6 +10,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.log.Lineage;
+import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 import io.waystation.store.lmdb.backup.Backup;
@@ -92,6 +93,8 @@ class SiteRestoreTest {
         Map<Long, String> second = sites.a.send("again", 30);
         sites.await("the advice", () -> sites.b.state().detail().contains("fail over"));
         sites.a.stop();
+        assertEquals(DisasterRecovery.Lag.UNKNOWN, sites.b.state().lag());
+        assertEquals(-1, sites.b.link().previewFailover(GROUP, "b").lostMessages());
         sites.b.link().failover(GROUP, "b");
         Map<Long, String> later = sites.b.send("later", 1);
         expected.putAll(later);
@@ -177,6 +180,30 @@ class SiteRestoreTest {
             sites.b.start();
             sites.awaitMirrored();
             assertEquals(1, sites.b.quarantined(sites.b.master()));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aDivergedMirrorDoesNotTakeOverAutomatically() throws Exception {
+        try (TwoSites sites = create("single", "single", 3)) {
+            sites.addWitness();
+            sites.start();
+            Backup backup = sites.a.backUp("backup");
+            sites.a.send("undone", 5);
+            sites.awaitMirrored();
+            sites.b.stop();
+            sites.a.stop();
+            sites.a.restore(backup, 0);
+            sites.a.start();
+            sites.b.start();
+            sites.await("the advice", () -> sites.b.state().detail().contains("fail over"));
+
+            sites.a.stop();
+            sites.await("the alarm", () -> sites.b.alarms().contains("DR_NO_PRIMARY"));
+
+            assertEquals(SiteRole.MIRROR, sites.b.status().role());
+            assertTrue(sites.b.link().failover(GROUP, "b").changed());
         }
     }
 
@@ -277,11 +304,16 @@ class SiteRestoreTest {
         try (TwoSites sites = create("single", "single", 2)) {
             sites.start();
             sites.a.send("level 2", 1);
+            sites.awaitMirrored();
             sites.a.stop();
             sites.a.features = ClusterFeatures.latest();
             sites.a.start();
+            sites.await("the refusal", () -> sites.b.state().detail().contains("finalize"));
             sites.a.send("the mirror is at level 2", 1);
             assertTrue(lineage(sites.a).epochs().isEmpty());
+            sites.await(
+                    "the lag in the preview",
+                    () -> sites.b.link().previewFailover(GROUP, "b").lostMessages() == 1);
 
             sites.b.stop();
             sites.b.features = ClusterFeatures.latest();

@@ -104,17 +104,16 @@ class SiteTakeoverTest {
 
     @Test
     void aCopyThatIsBeingReseededCanBePromoted() throws Exception {
-        aCopyThatIsBeingReseededCanBePromoted("single", false);
+        promoteWhileSeeding("single", false);
     }
 
     @Test
     @Tag("full")
     void aReplicatedCopyThatIsBeingReseededCanBePromotedWithAWitness() throws Exception {
-        aCopyThatIsBeingReseededCanBePromoted("raft", true);
+        promoteWhileSeeding("raft", true);
     }
 
-    private void aCopyThatIsBeingReseededCanBePromoted(String strategy, boolean hasWitness)
-            throws Exception {
+    private void promoteWhileSeeding(String strategy, boolean hasWitness) throws Exception {
         try (TwoSites sites = new TwoSites(directory, strategy, "single")) {
             if (hasWitness) {
                 sites.addWitness();
