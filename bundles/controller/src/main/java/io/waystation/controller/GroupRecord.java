@@ -229,6 +229,10 @@ public record GroupRecord(
         return next.record();
     }
 
+    GroupRecord withVersion(long newVersion) {
+        return new Draft(newVersion).record();
+    }
+
     GroupRecord withNextVersion() {
         return new Draft(version + 1).record();
     }

@@ -21,8 +21,19 @@ public record VoterSet(long version, Map<NodeId, Integer> members) {
     /** Before the first set: nobody can promise anything. */
     public static final VoterSet NONE = new VoterSet(0, Map.of());
 
+    /** The low bits of a version count ordinary changes; the high bits identify a recovery. */
+    static final int RECOVERY_SHIFT = 20;
+
     public VoterSet {
         members = Collections.unmodifiableMap(new TreeMap<>(members));
+    }
+
+    /**
+     * Identifies the last {@code cluster recover} that this set descends from; 0 if there was none.
+     * A voter yields to a leader with a higher number.
+     */
+    public long recovery() {
+        return version >>> RECOVERY_SHIFT;
     }
 
     /** In the order of their names. */

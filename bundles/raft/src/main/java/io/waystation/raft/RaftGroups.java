@@ -25,4 +25,14 @@ public interface RaftGroups {
      *     another has it open, or what it holds does not fit; {@code FATAL} when it is damaged
      */
     RaftGroup open(RaftGroupOptions options, RaftStateMachine machine);
+
+    /**
+     * Creates the files of a new group that starts from a machine's state instead of an empty log.
+     * Members that join later receive that state as a snapshot. Blocks for the disk. If it fails,
+     * delete the folder and call it again.
+     *
+     * @param options with a folder that does not exist
+     * @param index of the last command that the machine has applied; positive
+     */
+    void seed(RaftGroupOptions options, RaftStateMachine machine, long index);
 }

@@ -16,6 +16,7 @@ import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.ReaderPool;
 import io.waystation.broker.remoting.jms.JmsHome;
 import io.waystation.broker.remoting.jms.JmsProcessor;
+import io.waystation.broker.replica.RecoveredStore;
 import io.waystation.broker.replica.ReplicaDisks;
 import io.waystation.broker.replica.RestoredStore;
 import io.waystation.broker.replica.StoreCopies;
@@ -104,6 +105,7 @@ public final class Broker implements AutoCloseable {
         try {
             StoreCopies.settle(node.stores(), options.group(), options.folder());
             RestoredStore.complete(node.stores(), options.group(), options.folder());
+            RecoveredStore.complete(node.stores(), options.group(), options.folder());
             opened = node.stores().open(options.group(), options.folder());
             HostAddress storeHost = port.storeHost();
             store = opened;

@@ -9,7 +9,9 @@ import io.waystation.controller.TopologyAdmin;
 import io.waystation.raft.RaftGroups;
 import io.waystation.raft.RaftTimes;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.health.DiskUser;
 import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.spi.transport.PeerDirectory;
@@ -101,6 +103,8 @@ public final class ControllerComponent {
                                 LocalVoter.class, (LocalVoter) node::isVoting, null),
                         context.registerService(
                                 LocalVoterState.class, (LocalVoterState) node::appliedState, null),
+                        context.registerService(NodeAlarmSource.class, node.health(), null),
+                        context.registerService(DiskUser.class, node.diskUser(), null),
                         context.registerService(MastershipProvider.class, node.mastership(), null),
                         context.registerService(
                                 MastershipAdmin.class, node.mastership().admin(), null),

@@ -28,12 +28,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * What a voter has on its disk, in an H2 database of its own: what it has applied of the common
  * log, and what it alone has agreed to. The first is as new as the index says that is written in
  * the same transaction, and what a power cut takes from its end comes again from the log; the
  * second is forced to the device. So is a new set of voters, which must not be forgotten.
+ *
+ * <p>H2 does not checksum values, so each transaction stores a checksum of all rows, which is
+ * verified when the database is opened. It is a negative row of {@code applied}, before the index.
+ * Earlier releases read only the last row of that table and delete the others with every command,
+ * so a downgrade removes the checksum instead of invalidating it.
  *
  * <p>State and agreements have a connection each, so that one thread may write one while another
  * writes the other. Each method blocks for the disk; what fails is {@code FATAL}.
@@ -57,6 +63,22 @@ final class ControllerDatabase implements AutoCloseable {
     private static final List<String> TOPOLOGY_TABLE =
             List.of("CREATE TABLE IF NOT EXISTS topology (record BLOB NOT NULL)");
 
+    private static final List<String> CHECKSUM_TABLE =
+            List.of("CREATE TABLE IF NOT EXISTS agreement_checksum (checksum BIGINT NOT NULL)");
+
+    private static final String CONFIGURATION = "configuration";
+    private static final String KEY_VALUES = "key_values";
+    private static final String VOTER_SET = "voter_set";
+    private static final String ELECTION = "election";
+    private static final String TOPOLOGY = "topology";
+    private static final String GROUP_PREFIX = "broker_group/";
+
+    // Of the state; they belong to its connection.
+    private final RowChecksums checksums = new RowChecksums();
+
+    // A copy of the table, so that a row that is damaged later gets no valid checksum.
+    private final Map<GroupName, Long> agreed = new TreeMap<>();
+
     private final Connection state;
     private final Connection agreements;
 
@@ -72,83 +94,129 @@ final class ControllerDatabase implements AutoCloseable {
     }
 
     /**
+     * Opens and verifies the database.
+     *
      * @param folder of the database; made when it is not there
+     * @throws VoterDamagedException if a checksum does not match
      */
     static ControllerDatabase open(Path folder) {
         JdbcDataSource source = new JdbcDataSource();
         String file = folder.resolve("controller").toAbsolutePath().toString();
         source.setURL("jdbc:h2:file:" + file.replace(";", "\\;") + SETTINGS);
+        ControllerDatabase database;
         try {
-            ControllerDatabase database =
-                    new ControllerDatabase(source.getConnection(), source.getConnection());
-            database.makeTables();
-            return database;
+            database = new ControllerDatabase(source.getConnection(), source.getConnection());
         } catch (SQLException e) {
             throw failed("cannot be opened", e);
         }
+        try {
+            database.prepare();
+            return database;
+        } catch (RuntimeException e) {
+            try (database) {
+                throw e;
+            }
+        }
     }
 
-    private void makeTables() {
-        transaction(state, new Schema("controller", List.of(TABLES, TOPOLOGY_TABLE))::migrate);
-    }
-
-    /** What was applied, and up to which index. */
-    Snapshot applied() {
-        try (Statement statement = state.createStatement()) {
-            long index = 0;
-            try (ResultSet rows = statement.executeQuery("SELECT log_index FROM applied")) {
-                while (rows.next()) {
-                    index = rows.getLong(1);
-                }
+    private void prepare() {
+        Schema schema = new Schema("controller", List.of(TABLES, TOPOLOGY_TABLE, CHECKSUM_TABLE));
+        transaction(state, schema::migrate);
+        try {
+            Rows rows = read();
+            rows.records.forEach(checksums::put);
+            readAgreements();
+            if (!rows.hasChecksum) {
+                transaction(agreements, this::putAgreementChecksum);
+                transaction(state, connection -> setIndex(connection, rows.index));
+                force(state);
+            } else if (!numbers(agreements, "SELECT checksum FROM agreement_checksum")
+                    .equals(List.of(RowChecksums.checksum(0, agreed)))) {
+                throw new VoterDamagedException(
+                        "the checksum of the election agreements in its database does not match");
             }
-            List<GroupRecord> groups = new ArrayList<>();
-            try (ResultSet rows = statement.executeQuery("SELECT record FROM broker_group")) {
-                while (rows.next()) {
-                    groups.add(RecordCodec.decode(ByteBuffer.wrap(rows.getBytes(1))));
-                }
-            }
-            Configuration configuration = Configuration.EMPTY;
-            try (ResultSet rows = statement.executeQuery("SELECT record FROM configuration")) {
-                while (rows.next()) {
-                    configuration =
-                            RecordCodec.decodeConfiguration(ByteBuffer.wrap(rows.getBytes(1)));
-                }
-            }
-            KeyValues keyValues = KeyValues.EMPTY;
-            try (ResultSet rows = statement.executeQuery("SELECT record FROM key_values")) {
-                while (rows.next()) {
-                    keyValues = RecordCodec.decodeKeyValues(ByteBuffer.wrap(rows.getBytes(1)));
-                }
-            }
-            VoterSet voters = VoterSet.NONE;
-            try (ResultSet rows = statement.executeQuery("SELECT record FROM voter_set")) {
-                while (rows.next()) {
-                    voters = RecordCodec.decodeVoters(ByteBuffer.wrap(rows.getBytes(1)));
-                }
-            }
-            Elections elections = Elections.NONE;
-            try (ResultSet rows = statement.executeQuery("SELECT record FROM election")) {
-                while (rows.next()) {
-                    elections = RecordCodec.decodeElections(ByteBuffer.wrap(rows.getBytes(1)));
-                }
-            }
-            return new Snapshot(
-                    index,
-                    ControllerState.of(groups, configuration, voters)
-                            .with(keyValues)
-                            .with(elections)
-                            .with(topology(statement)));
         } catch (SQLException e) {
             throw failed("cannot be read", e);
         }
     }
 
-    private static Topology topology(Statement statement) throws SQLException {
-        try (ResultSet rows = statement.executeQuery("SELECT record FROM topology")) {
-            return rows.next()
-                    ? TopologyCodec.decode(ByteBuffer.wrap(rows.getBytes(1)))
-                    : Topology.EMPTY;
+    /** The encoded state, by table or by group. */
+    private record Rows(long index, Map<String, byte[]> records, boolean hasChecksum) {
+        <T> T decode(String row, Function<ByteBuffer, T> decoder, T ifAbsent) {
+            byte[] record = records.get(row);
+            return record == null ? ifAbsent : decoder.apply(ByteBuffer.wrap(record));
         }
+    }
+
+    private Rows read() throws SQLException {
+        Map<String, byte[]> records = new TreeMap<>();
+        try (Statement statement = state.createStatement()) {
+            try (ResultSet rows = statement.executeQuery("SELECT name, record FROM broker_group")) {
+                while (rows.next()) {
+                    records.put(GROUP_PREFIX + rows.getString(1), rows.getBytes(2));
+                }
+            }
+            for (String table : List.of(CONFIGURATION, KEY_VALUES, VOTER_SET, ELECTION, TOPOLOGY)) {
+                try (ResultSet rows = statement.executeQuery("SELECT record FROM " + table)) {
+                    while (rows.next()) {
+                        records.put(table, rows.getBytes(1));
+                    }
+                }
+            }
+        }
+        List<Long> applied = numbers(state, "SELECT log_index FROM applied");
+        long index = applied.isEmpty() ? 0 : applied.getLast();
+        RowChecksums found = new RowChecksums();
+        records.forEach(found::put);
+        boolean hasChecksum = applied.size() > 1;
+        boolean isIntact =
+                hasChecksum
+                        ? applied.equals(List.of(~found.total(index), index))
+                        : index > 0 || (index == 0 && records.isEmpty());
+        if (!isIntact) {
+            throw new VoterDamagedException("the checksum of its database does not match");
+        }
+        return new Rows(index, records, hasChecksum);
+    }
+
+    private static List<Long> numbers(Connection connection, String query) throws SQLException {
+        List<Long> numbers = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(query)) {
+            while (rows.next()) {
+                numbers.add(rows.getLong(1));
+            }
+        }
+        return numbers;
+    }
+
+    /** What was applied, and up to which index. */
+    Snapshot applied() {
+        Rows rows;
+        try {
+            rows = read();
+        } catch (SQLException e) {
+            throw failed("cannot be read", e);
+        }
+        List<GroupRecord> groups =
+                rows.records.entrySet().stream()
+                        .filter(row -> row.getKey().startsWith(GROUP_PREFIX))
+                        .map(row -> RecordCodec.decode(ByteBuffer.wrap(row.getValue())))
+                        .toList();
+        return new Snapshot(
+                rows.index,
+                ControllerState.of(
+                                groups,
+                                rows.decode(
+                                        CONFIGURATION,
+                                        RecordCodec::decodeConfiguration,
+                                        Configuration.EMPTY),
+                                rows.decode(VOTER_SET, RecordCodec::decodeVoters, VoterSet.NONE))
+                        .with(
+                                rows.decode(
+                                        KEY_VALUES, RecordCodec::decodeKeyValues, KeyValues.EMPTY))
+                        .with(rows.decode(ELECTION, RecordCodec::decodeElections, Elections.NONE))
+                        .with(rows.decode(TOPOLOGY, TopologyCodec::decode, Topology.EMPTY)));
     }
 
     /** A command was carried out; what it has not changed is not written. */
@@ -191,6 +259,7 @@ final class ControllerDatabase implements AutoCloseable {
                     try (Statement statement = connection.createStatement()) {
                         statement.execute("DELETE FROM broker_group");
                     }
+                    checksums.clear();
                     for (GroupRecord group : snapshot.state().groups().values()) {
                         put(connection, group);
                     }
@@ -204,86 +273,103 @@ final class ControllerDatabase implements AutoCloseable {
         force(state);
     }
 
-    private static void put(Connection connection, GroupRecord group) throws SQLException {
+    private void put(Connection connection, GroupRecord group) throws SQLException {
         try (PreparedStatement statement =
                 connection.prepareStatement(
                         "MERGE INTO broker_group (name, record) KEY (name) VALUES (?, ?)")) {
             statement.setString(1, group.group().value());
-            statement.setBytes(2, bytes(RecordCodec.encode(group)));
+            statement.setBytes(
+                    2,
+                    checksummed(GROUP_PREFIX + group.group().value(), RecordCodec.encode(group)));
             statement.execute();
         }
     }
 
-    private static void put(Connection connection, Configuration configuration)
-            throws SQLException {
-        put(connection, "configuration", RecordCodec.encode(configuration));
+    private void put(Connection connection, Configuration configuration) throws SQLException {
+        put(connection, CONFIGURATION, RecordCodec.encode(configuration));
     }
 
-    private static void put(Connection connection, KeyValues keyValues) throws SQLException {
-        put(connection, "key_values", RecordCodec.encode(keyValues));
+    private void put(Connection connection, KeyValues keyValues) throws SQLException {
+        put(connection, KEY_VALUES, RecordCodec.encode(keyValues));
     }
 
-    private static void put(Connection connection, VoterSet voters) throws SQLException {
-        put(connection, "voter_set", RecordCodec.encode(voters));
+    private void put(Connection connection, VoterSet voters) throws SQLException {
+        put(connection, VOTER_SET, RecordCodec.encode(voters));
     }
 
-    private static void put(Connection connection, Elections elections) throws SQLException {
-        put(connection, "election", RecordCodec.encode(elections));
+    private void put(Connection connection, Elections elections) throws SQLException {
+        put(connection, ELECTION, RecordCodec.encode(elections));
     }
 
-    private static void put(Connection connection, Topology topology) throws SQLException {
-        put(connection, "topology", TopologyCodec.encode(topology));
+    private void put(Connection connection, Topology topology) throws SQLException {
+        put(connection, TOPOLOGY, TopologyCodec.encode(topology));
         try (PreparedStatement statement =
                 connection.prepareStatement("DELETE FROM broker_group WHERE name = ?")) {
             for (GroupName deleted : topology.deletedGroups()) {
                 statement.setString(1, deleted.value());
+                checksums.remove(GROUP_PREFIX + deleted.value());
                 statement.execute();
             }
         }
     }
 
     /** As the only row of a table. */
-    private static void put(Connection connection, String table, ByteBuffer record)
-            throws SQLException {
+    private void put(Connection connection, String table, ByteBuffer record) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("DELETE FROM " + table);
         }
         try (PreparedStatement statement =
                 connection.prepareStatement("INSERT INTO " + table + " VALUES (?)")) {
-            statement.setBytes(1, bytes(record));
+            statement.setBytes(1, checksummed(table, record));
             statement.execute();
         }
     }
 
-    private static byte[] bytes(ByteBuffer record) {
+    private byte[] checksummed(String row, ByteBuffer record) {
         byte[] bytes = new byte[record.remaining()];
         record.get(bytes);
+        checksums.put(row, bytes);
         return bytes;
     }
 
-    private static void setIndex(Connection connection, long index) throws SQLException {
+    private void setIndex(Connection connection, long index) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("DELETE FROM applied");
-            statement.execute("INSERT INTO applied VALUES (" + index + ")");
+            statement.execute(
+                    "INSERT INTO applied VALUES ("
+                            + ~checksums.total(index)
+                            + "), ("
+                            + index
+                            + ")");
         }
     }
 
     /** The version of each group's decision that this voter has last agreed to end. */
     Map<GroupName, Long> agreed() {
-        Map<GroupName, Long> agreed = new TreeMap<>();
+        return new TreeMap<>(agreed);
+    }
+
+    private void readAgreements() throws SQLException {
         try (Statement statement = agreements.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT name, version FROM agreement")) {
             while (rows.next()) {
                 agreed.put(new GroupName(rows.getString(1)), rows.getLong(2));
             }
-            return agreed;
-        } catch (SQLException e) {
-            throw failed("cannot be read", e);
+        }
+    }
+
+    private void putAgreementChecksum(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("DELETE FROM agreement_checksum");
+            statement.execute(
+                    "INSERT INTO agreement_checksum VALUES ("
+                            + RowChecksums.checksum(0, agreed)
+                            + ")");
         }
     }
 
     /** Keeps what this voter has agreed to; on the device on return. */
-    void agree(Map<GroupName, Long> agreed) {
+    void agree(Map<GroupName, Long> newlyAgreed) {
         transaction(
                 agreements,
                 connection -> {
@@ -291,12 +377,14 @@ final class ControllerDatabase implements AutoCloseable {
                             connection.prepareStatement(
                                     "MERGE INTO agreement (name, version) KEY (name)"
                                             + " VALUES (?, ?)")) {
-                        for (Map.Entry<GroupName, Long> entry : agreed.entrySet()) {
+                        for (Map.Entry<GroupName, Long> entry : newlyAgreed.entrySet()) {
                             statement.setString(1, entry.getKey().value());
                             statement.setLong(2, entry.getValue());
                             statement.execute();
                         }
                     }
+                    agreed.putAll(newlyAgreed);
+                    putAgreementChecksum(connection);
                 });
         force(agreements);
     }

@@ -11,6 +11,7 @@ import io.waystation.raft.RaftTimes;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.health.DiskUser;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
 import io.waystation.spi.transport.NodeTransport;
@@ -38,6 +39,7 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
     private final LongSupplier bootNs;
     private final NodeMastership mastership;
     private final NodeTransport transport;
+    private final VoterHealth health;
     private @Nullable volatile VoterSeat seat;
     private @Nullable volatile NodeChannel channel;
 
@@ -55,6 +57,7 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
         this.transport = transport;
         this.environment = environment;
         this.bootNs = bootNs;
+        health = new VoterHealth(environment.clock());
         List<NodeId> voters = options.voters().voters();
         mastership = new NodeMastership(self, voters, options.voters().times(), environment, this);
         try {
@@ -75,6 +78,18 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
         return Optional.ofNullable(seat).flatMap(VoterSeat::appliedState);
     }
 
+    DiskUser diskUser() {
+        return new VoterDiskUser(() -> Optional.ofNullable(seat).flatMap(VoterSeat::running));
+    }
+
+    VoterHealth health() {
+        return health;
+    }
+
+    NodeTransport transport() {
+        return transport;
+    }
+
     NodeMastership mastership() {
         return mastership;
     }
@@ -91,7 +106,13 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
 
     private void take(NodeId from, Message message) {
         switch (message) {
-            case Message.ToNode toNode -> mastership.receive(from, toNode);
+            case Message.ToNode toNode -> {
+                VoterSeat here = seat;
+                if (here != null && toNode instanceof Message.Electorate electorate) {
+                    here.noteVoters(from, electorate.voters());
+                }
+                mastership.receive(from, toNode);
+            }
             case Message.ToVoter toVoter -> {
                 VoterSeat here = seat;
                 if (here != null) {

@@ -47,6 +47,14 @@ record NodeDescription(Map<String, Object> settings) {
         return seeds;
     }
 
+    boolean lists(GroupName group) {
+        return list("broker.groups").stream().anyMatch(entry -> entry.startsWith(group + "@"));
+    }
+
+    String strategy() {
+        return text("broker.strategy");
+    }
+
     boolean isStandalone() {
         return list("cluster.nodes").isEmpty();
     }

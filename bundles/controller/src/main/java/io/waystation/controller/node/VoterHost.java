@@ -5,6 +5,7 @@ import io.waystation.controller.ControllerState;
 import io.waystation.controller.protocol.CommandCodec;
 import io.waystation.controller.protocol.Membership;
 import io.waystation.controller.protocol.Message;
+import io.waystation.controller.protocol.RecordCodec.Snapshot;
 import io.waystation.controller.protocol.Voter;
 import io.waystation.controller.protocol.VoterOptions;
 import io.waystation.controller.protocol.VoterPorts;
@@ -34,8 +35,7 @@ import java.util.Set;
 /** A voter's life on a node: its thread, its database, its member of the voters' Raft group. */
 final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterHost.class);
-    private static final String RAFT_GROUP = "controller";
-    private static final String RAFT_FOLDER = "raft";
+    static final String RAFT_GROUP = "controller";
     private static final int TASKS_MAX = 10_000;
 
     /** A voter that does not lead has nothing to do between two messages. */
@@ -80,7 +80,10 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
         try {
             machine = new VoterMachine(database, () -> executor.execute(this::lookUp));
             voter = new Voter(member, options.voters(), this, machine.state(), database.agreed());
-            Path folder = options.folder().resolve(RAFT_FOLDER);
+            Path folder = new VoterDirectory(options.folder()).raft();
+            if (machine.appliedIndex() > 0 && number(options, groups).isEmpty()) {
+                throw new VoterDamagedException("its Raft log is missing");
+            }
             raft =
                     groups.open(
                             new RaftGroupOptions(RAFT_GROUP, member, founders, folder, raftTimes),
@@ -95,7 +98,7 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
 
     /** Number of the member that this node has on its disk; empty when it has none. */
     static OptionalInt number(ControllerOptions options, RaftGroups groups) {
-        return groups.number(RAFT_GROUP, options.folder().resolve(RAFT_FOLDER));
+        return groups.number(RAFT_GROUP, new VoterDirectory(options.folder()).raft());
     }
 
     /** Returns whether this voter has stopped after an error and must be reopened. */
@@ -103,8 +106,22 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
         return machine.hasFailed();
     }
 
+    SerialExecutor executor() {
+        return executor;
+    }
+
     ControllerState state() {
         return machine.state();
+    }
+
+    /** Returns why this voter has stopped, or null if it has not. */
+    @Nullable RuntimeException failure() {
+        return machine.failure();
+    }
+
+    /** Returns the current state and its index. Thread-safe. */
+    Snapshot applied() {
+        return machine.applied();
     }
 
     /** Whether nothing was ever decided here. */
@@ -119,6 +136,17 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
                         voter.receive(from, message);
                     }
                 });
+    }
+
+    /** Tells the Raft group that an election need not wait for a node. Thread-safe. */
+    void reportEmpty(NodeId peer) {
+        raft().reportEmpty(peer);
+    }
+
+    /** Returns whether another voter is known to lead. Thread-safe. */
+    boolean isFollower() {
+        NodeId leader = raft().leader();
+        return leader != null && !leader.equals(self);
     }
 
     void disconnected(NodeId peer) {

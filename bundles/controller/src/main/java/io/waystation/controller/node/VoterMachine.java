@@ -1,7 +1,5 @@
 package io.waystation.controller.node;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
@@ -9,7 +7,6 @@ import io.waystation.controller.GroupRecord;
 import io.waystation.controller.Revision;
 import io.waystation.controller.Verdict;
 import io.waystation.controller.protocol.CommandCodec;
-import io.waystation.controller.protocol.RecordCodec;
 import io.waystation.controller.protocol.RecordCodec.Snapshot;
 import io.waystation.raft.RaftStateMachine;
 import io.waystation.spi.WaystationException;
@@ -20,8 +17,6 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 
@@ -32,14 +27,11 @@ import java.util.Objects;
 final class VoterMachine implements RaftStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(VoterMachine.class);
 
-    private static final String SNAPSHOT = "controller";
-
     private final ControllerDatabase database;
     private final Runnable changed;
-    private volatile long appliedIndex;
-    private volatile ControllerState state;
+    private volatile Snapshot applied;
     private volatile boolean isLeading;
-    private volatile boolean hasFailed;
+    private volatile @Nullable RuntimeException failure;
 
     /**
      * @param changed called when there is a new state, or another leader; must not block
@@ -47,46 +39,53 @@ final class VoterMachine implements RaftStateMachine {
     VoterMachine(ControllerDatabase database, Runnable changed) {
         this.database = database;
         this.changed = changed;
-        Snapshot applied = database.applied();
-        this.appliedIndex = applied.index();
-        this.state = applied.state();
+        this.applied = database.applied();
     }
 
     ControllerState state() {
-        return state;
+        return applied.state();
+    }
+
+    /** Returns the state together with its index. */
+    Snapshot applied() {
+        return applied;
     }
 
     /** Of the last command that was carried out. Any thread. */
     long appliedIndex() {
-        return appliedIndex;
+        return applied.index();
     }
 
     boolean isLeading() {
-        return isLeading && !hasFailed;
+        return isLeading && !hasFailed();
     }
 
     /** Whether this voter can apply nothing any more: then it takes no part. */
     boolean hasFailed() {
-        return hasFailed;
+        return failure != null;
+    }
+
+    /** Returns why this voter has stopped, or null if it has not. */
+    @Nullable RuntimeException failure() {
+        return failure;
     }
 
     @Override
     public void apply(long index, ByteBuffer bytes) {
-        if (index <= appliedIndex) {
+        if (index <= appliedIndex()) {
             return;
         }
-        ControllerState before = state;
+        ControllerState before = state();
         ControllerState.Outcome outcome = before.apply(CommandCodec.decode(bytes));
         ControllerState after = outcome.state();
         database.apply(index, before, after);
-        appliedIndex = index;
+        applied = new Snapshot(index, after);
         if (outcome.verdict() == Verdict.CONFIRMED) {
             after.groups().forEach((name, group) -> logDecision(before.group(name), group));
             logRevision(before.configuration(), after.configuration());
             if (!after.voters().equals(before.voters())) {
                 LOG.info("Voters of the controller: {}", after.voters().nodes());
             }
-            state = after;
             changed.run();
         }
     }
@@ -130,22 +129,15 @@ final class VoterMachine implements RaftStateMachine {
 
     @Override
     public void saveSnapshot(Path folder) throws IOException {
-        ByteBuffer snapshot = RecordCodec.encode(appliedIndex, state);
-        try (FileChannel file = FileChannel.open(folder.resolve(SNAPSHOT), CREATE_NEW, WRITE)) {
-            while (snapshot.hasRemaining()) {
-                file.write(snapshot);
-            }
-        }
+        new SnapshotFiles(folder).write(applied);
     }
 
     @Override
     public void loadSnapshot(Path folder) throws IOException {
-        byte[] bytes = Files.readAllBytes(folder.resolve(SNAPSHOT));
-        Snapshot snapshot = RecordCodec.decodeSnapshot(ByteBuffer.wrap(bytes));
-        if (snapshot.index() > appliedIndex) {
+        Snapshot snapshot = new SnapshotFiles(folder).read();
+        if (snapshot.index() > appliedIndex()) {
             database.replace(snapshot);
-            appliedIndex = snapshot.index();
-            state = snapshot.state();
+            applied = snapshot;
             changed.run();
         }
     }
@@ -153,7 +145,7 @@ final class VoterMachine implements RaftStateMachine {
     @Override
     public void failed(WaystationException cause) {
         LOG.error("Controller voter stopped after an error; it will be reopened", cause);
-        hasFailed = true;
+        failure = cause;
         changed.run();
     }
 }

@@ -91,7 +91,11 @@ final class Inquiries implements MastershipAdmin {
         }
         if (tries == 0) {
             open.remove(number);
-            asked.result.completeExceptionally(retry("The controller has no leader"));
+            asked.result.completeExceptionally(
+                    retry(
+                            "The controller has no leader. Start a majority of the voters; if they"
+                                + " have lost their data, run 'waystation cluster recover' on a"
+                                + " surviving voter"));
             return;
         }
         voters.get().forEach(voter -> ports.send(voter, new Inquiry(number)));

@@ -5,6 +5,7 @@ import io.waystation.controller.GroupRecord;
 import io.waystation.controller.Registration;
 import io.waystation.controller.ReplicaView;
 import io.waystation.controller.VoterPromises;
+import io.waystation.controller.VoterSet;
 import io.waystation.controller.protocol.Message.Answer;
 import io.waystation.controller.protocol.Message.Beats;
 import io.waystation.controller.protocol.Message.Enrolled;
@@ -122,9 +123,23 @@ public final class Voter {
             voterChanges.reset();
         }
         if (lead != null) {
-            voterChanges.tick(state.configuration().voters());
+            voterChanges.tick(desiredVoters());
             lead.tick();
         }
+    }
+
+    /**
+     * A voter that has lost its files is removed before it is added again. If the document names no
+     * voters, only the settings tell that it belongs to them.
+     */
+    private List<NodeId> desiredVoters() {
+        List<NodeId> named = state.configuration().voters();
+        VoterSet now = state.voters();
+        boolean lacksFounder =
+                now.version() > 1
+                        && options.voters().size() == now.nodes().size() + 1
+                        && options.voters().containsAll(now.nodes());
+        return named.isEmpty() && lacksFounder ? options.voters() : named;
     }
 
     /** Commands were applied; whom their outcome concerns is told at once. */

@@ -1,6 +1,7 @@
 package io.waystation.controller.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
@@ -23,12 +24,15 @@ import io.waystation.spi.mastership.Reach;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -98,6 +102,70 @@ class ControllerDatabaseTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE applied SET log_index = 7 WHERE log_index = 5",
+                "DELETE FROM applied",
+                "DELETE FROM broker_group",
+                "UPDATE broker_group SET name = 'h'",
+                "DELETE FROM key_values",
+                "UPDATE configuration SET record = (SELECT record FROM voter_set)",
+                "UPDATE agreement SET version = 2",
+                "DELETE FROM agreement"
+            })
+    void detectsAChangedRow(String damage) throws SQLException {
+        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
+            database.apply(5, ControllerState.EMPTY, stateOf(group(3)));
+            database.agree(Map.of(GROUP, 3L));
+        }
+
+        execute(folder, damage);
+
+        assertThrows(VoterDamagedException.class, () -> ControllerDatabase.open(folder));
+    }
+
+    @Test
+    void acceptsWhatThePreviousReleaseWroteAfterADowngrade() throws SQLException {
+        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
+            database.apply(5, ControllerState.EMPTY, stateOf(group(3)));
+            database.agree(Map.of(GROUP, 3L));
+        }
+        try (Connection connection = connect(folder);
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SELECT log_index FROM applied")) {
+            long lastRow = 0;
+            while (rows.next()) {
+                lastRow = rows.getLong(1);
+            }
+            assertEquals(5, lastRow, "the index as the previous release reads it");
+        }
+
+        execute(
+                folder,
+                "DELETE FROM key_values; UPDATE agreement SET version = 4; DELETE FROM applied;"
+                    + " INSERT INTO applied VALUES (6)");
+
+        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
+            assertEquals(
+                    new Snapshot(6, stateOf(group(3)).with(KeyValues.EMPTY)), database.applied());
+            assertEquals(Map.of(GROUP, 4L), database.agreed());
+        }
+        execute(folder, "DELETE FROM election");
+        assertThrows(VoterDamagedException.class, () -> ControllerDatabase.open(folder));
+    }
+
+    static void execute(Path folder, String sql) throws SQLException {
+        try (Connection connection = connect(folder);
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private static Connection connect(Path folder) throws SQLException {
+        return DriverManager.getConnection("jdbc:h2:file:" + folder.resolve("controller"));
+    }
+
     @Test
     void nobodyEverSeesAnIndexWithoutItsCommand() throws Exception {
         AtomicBoolean isOver = new AtomicBoolean();
@@ -127,7 +195,8 @@ class ControllerDatabaseTest {
             while (!isOver.get()) {
                 try (ResultSet row =
                         statement.executeQuery(
-                                "SELECT log_index, record FROM applied, broker_group")) {
+                                "SELECT log_index, record FROM applied, broker_group WHERE"
+                                    + " log_index >= 0")) {
                     row.next();
                     ByteBuffer record = ByteBuffer.wrap(row.getBytes(2));
                     misfits += RecordCodec.decode(record).version() == row.getLong(1) ? 0 : 1;

@@ -3,6 +3,7 @@ package io.waystation.controller.node;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ConfigurationDocument;
 import io.waystation.controller.ConfigurationDocument.Outcome;
+import io.waystation.controller.ControllerState;
 import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.KeyValueStore;
@@ -16,6 +17,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.transport.TcpTransport;
@@ -104,9 +106,9 @@ final class NodesOfCluster implements AutoCloseable {
                         new ControllerOptions(
                                 id,
                                 new VoterOptions(founders, leases, Map.of(GROUP, IDS)),
-                                folder.resolve(id.value())),
+                                data(id).resolve("controller")),
                         transport,
-                        new SofaRaftGroups(transport, new LmdbGroupStoreProvider(SMALL_STORE)),
+                        new SofaRaftGroups(transport, stores()),
                         RAFT,
                         environment,
                         BootClock.of(environment.clock()));
@@ -130,6 +132,33 @@ final class NodesOfCluster implements AutoCloseable {
                 },
                 () -> address + " is free");
         return Objects.requireNonNull(started.get());
+    }
+
+    Path data(NodeId id) {
+        return folder.resolve(id.value());
+    }
+
+    static LmdbGroupStoreProvider stores() {
+        return new LmdbGroupStoreProvider(SMALL_STORE);
+    }
+
+    /** Returns the kinds of a running node's alarms. */
+    List<String> alarms(NodeId id) {
+        return Objects.requireNonNull(running.get(id)).node().health().alarms().stream()
+                .map(ReplicaAlarm::kind)
+                .toList();
+    }
+
+    /** Returns what a running node's own voter has applied. */
+    ControllerState applied(NodeId id) {
+        return Objects.requireNonNull(running.get(id))
+                .node()
+                .appliedState()
+                .orElse(ControllerState.EMPTY);
+    }
+
+    boolean isVoting(NodeId id) {
+        return Objects.requireNonNull(running.get(id)).node().isVoting();
     }
 
     void join(NodeId id) {

@@ -1,6 +1,7 @@
 package io.waystation.controller.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,6 +83,34 @@ class VoterMachineTest {
             machine.loadSnapshot(snapshot);
             assertEquals(before, machine.state());
         }
+    }
+
+    @Test
+    void refusesADamagedSnapshotUntilItIsRewritten() throws IOException {
+        Path snapshot = Files.createDirectories(folder.resolve("snapshot"));
+        try (ControllerDatabase first = database("a");
+                ControllerDatabase second = database("b")) {
+            VoterMachine source = new VoterMachine(first, () -> {});
+            VoterMachine target = new VoterMachine(second, () -> {});
+            apply(source);
+            source.saveSnapshot(snapshot);
+            VoterRepairTest.replace(snapshot.resolve("controller"), "minInSync", "minInSynb");
+
+            assertThrows(VoterDamagedException.class, () -> target.loadSnapshot(snapshot));
+
+            new SnapshotFiles(snapshot).repair(source.applied());
+            target.loadSnapshot(snapshot);
+            assertEquals(source.state(), target.state());
+        }
+    }
+
+    @Test
+    void readsTheDigestMessage() {
+        ByteBuffer bytes =
+                ByteBuffer.allocate(25).put((byte) 1).putLong(2).putLong(3).putLong(4).flip();
+
+        assertEquals(bytes, new VoterDigests.Digest(2, 3, 4).encode());
+        assertEquals(new VoterDigests.Digest(2, 3, 4), VoterDigests.Digest.decode(bytes));
     }
 
     private ControllerState applyAll(String voter) {

@@ -57,6 +57,7 @@ record ClusterRestore(Home home) {
         }
         DurableFiles.delete(home.membership());
         DurableFiles.move(staged, home.groups());
+        DurableFiles.delete(ClusterRecovery.marker(home));
         beforeStart.run();
         DurableFiles.delete(marker());
     }

@@ -35,6 +35,7 @@ final class PendingRestore {
 
     static void carryOut(Home home, Settings settings) throws IOException {
         new ClusterRestore(home).requireComplete();
+        ClusterRecovery.requireComplete(home);
         Path order = home.data().resolve("restore");
         if (!Files.exists(order)) {
             return;

@@ -19,6 +19,8 @@ final class AlarmFindings {
                     "BELOW_MIN_ZONES",
                     "DISK_PRESSURE",
                     "DR_FAILOVER",
+                    "VOTER_REBUILT",
+                    "VOTER_SUPERSEDED",
                     "DR_LAG",
                     "DR_LINK",
                     "DR_SETTINGS",

@@ -98,6 +98,18 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
                 });
     }
 
+    @Override
+    public void seed(RaftGroupOptions options, RaftStateMachine machine, long index) {
+        boolean unused =
+                withOurClasses(
+                        () -> {
+                            try (GroupStore store = store(options.name(), options.folder())) {
+                                SeededLog.write(options, machine, index, store);
+                                return true;
+                            }
+                        });
+    }
+
     private GroupStore store(String name, Path folder) {
         makeFolder(folder);
         // A voter that forgets an acknowledged entry can undo a committed decision.

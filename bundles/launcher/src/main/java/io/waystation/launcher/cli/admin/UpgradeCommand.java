@@ -24,6 +24,7 @@ import java.util.Map;
             TopologyCommand.class,
             CheckCommand.class,
             RepairCommand.class,
+            RecoverCommand.class,
             RollingUpgradeCommand.class,
             UpgradeCommand.Finalize.class
         })

@@ -1,0 +1,41 @@
+package io.waystation.broker.replica;
+
+import io.waystation.broker.group.LogReplay;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.recovery.QuorumRecovery;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.GroupStoreProvider;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Commits the whole log of the replica that {@code cluster recover} continues from. The following
+ * unclean election would otherwise quarantine its last records, which may be acknowledged.
+ */
+public final class RecoveredStore {
+    private RecoveredStore() {}
+
+    /** Does nothing for any other store. Call it before the store is opened; it is idempotent. */
+    public static void complete(GroupStoreProvider stores, GroupName group, Path directory) {
+        Path marker = directory.resolve(QuorumRecovery.COMMIT_MARKER);
+        if (Files.notExists(marker)) {
+            return;
+        }
+        try {
+            try (GroupStore store = stores.openWithFsync(group, directory)) {
+                if (Files.readString(marker)
+                        .equals(Long.toString(store.log().bounds().lastIndex()))) {
+                    LogReplay unused = new LogReplay(store);
+                }
+            }
+            DurableFiles.delete(marker);
+        } catch (IOException e) {
+            throw new WaystationException(Category.FATAL, "Cannot use " + marker + ": " + e, e);
+        }
+    }
+}

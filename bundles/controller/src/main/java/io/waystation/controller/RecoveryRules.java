@@ -1,0 +1,232 @@
+package io.waystation.controller;
+
+import io.waystation.controller.GroupRecord.Phase;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+import io.waystation.spi.mastership.Era;
+import io.waystation.spi.mastership.LogEnd;
+import io.waystation.spi.mastership.Reach;
+import io.waystation.spi.recovery.QuorumRecovery.GroupPlan;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Derives the state with which one voter continues after the others are lost. Immutable.
+ *
+ * <p>The voter's state may be older than the lost ones, so versions, terms and positions jump
+ * beyond any that those can have reached. Each group starts a new strategy epoch in which the
+ * controller elects the longest log of the surviving members. A self-electing group that has lost
+ * its majority passes through {@code sync}, and returns by an ordinary change of strategy.
+ *
+ * @param logs the end of each replica on this node that can be opened
+ * @param initialStrategies the strategy with which each group's log begins on this node
+ */
+public record RecoveryRules(
+        ControllerState before,
+        NodeId self,
+        Set<NodeId> lost,
+        Map<GroupName, LogEnd> logs,
+        Map<GroupName, String> initialStrategies) {
+    private static final String SYNC = "sync";
+    private static final String ASYNC = "async";
+
+    /** More strategy changes and unclean elections than the voter is assumed to have missed. */
+    private static final int GENERATION_GAP = 16;
+
+    /** More bytes than the lost replicas are assumed to have written beyond what is known. */
+    private static final long POSITION_GAP = 1L << 40;
+
+    /** Assumed for a self-electing group without a replica here; it allows for earlier gaps. */
+    private static final long UNKNOWN_POSITION = 1L << 48;
+
+    /** Returns the nodes that vote or are meant to. */
+    public static Set<NodeId> voters(ControllerState state) {
+        Set<NodeId> voters = new TreeSet<>(state.voters().nodes());
+        voters.addAll(state.configuration().voters());
+        return voters;
+    }
+
+    /**
+     * Returns the new state.
+     *
+     * @param member this node's new number in the voters' Raft group
+     */
+    public ControllerState state(int member, long timeMs) {
+        long recovery = Math.max(before.voters().recovery() + 1, timeMs / 1_000);
+        long version = recovery << VoterSet.RECOVERY_SHIFT;
+        Map<GroupName, GroupRecord> groups = new TreeMap<>();
+        before.groups().forEach((name, group) -> groups.put(name, recover(group, version)));
+        ControllerState next =
+                new ControllerState(
+                        groups,
+                        before.configuration(),
+                        before.keyValues(),
+                        new VoterSet(version, Map.of(self, member)),
+                        before.elections(),
+                        before.topology());
+        long revision = before.configuration().revision();
+        return next.apply(
+                        new ReplaceConfiguration(
+                                version, "recovery", timeMs, revision, Revision.NONE, document()))
+                .state();
+    }
+
+    /** Names the present voters and members, so that the emptied nodes are added again. */
+    private Map<String, String> document() {
+        Map<String, String> values = new TreeMap<>(before.configuration().values());
+        Set<NodeId> voters = new TreeSet<>(before.voters().nodes());
+        values.putIfAbsent(Configuration.VOTERS, join(voters));
+        for (GroupRecord group : before.groups().values()) {
+            if (isSelfElected(group) && !keepsMajority(group)) {
+                values.putIfAbsent(
+                        Configuration.key(group.group(), Configuration.MEMBERS),
+                        join(group.members()));
+            }
+        }
+        return values;
+    }
+
+    private static String join(Collection<NodeId> nodes) {
+        return nodes.stream().map(NodeId::value).collect(Collectors.joining("+"));
+    }
+
+    private GroupRecord recover(GroupRecord group, long version) {
+        GroupRecord next = group;
+        if (!keepsMajority(group)) {
+            Set<NodeId> survivors = survivors(group);
+            Set<NodeId> candidates = survivors.isEmpty() ? Set.copyOf(group.members()) : survivors;
+            boolean isComplete = survivors.size() == group.members().size();
+            next =
+                    group.withEra(era(group), candidates)
+                            .withDoubt(
+                                    isComplete ? Phase.ADOPTING : Phase.IN_DOUBT,
+                                    candidates,
+                                    Set.of())
+                            .withReach(isComplete ? group.reach() : beyondLostReplicas(group));
+        }
+        return next.withVersion(Math.max(next.version(), version) + 1);
+    }
+
+    /** The epoch names no last frame, so that a returning replica truncates nothing unretained. */
+    private Era era(GroupRecord group) {
+        Term last =
+                Stream.of(lastKnownTerm(group), log(group).term())
+                        .max(Comparator.naturalOrder())
+                        .orElseThrow();
+        return new Era(
+                isSelfElected(group) ? SYNC : strategy(group),
+                false,
+                Term.of(last.promotion(), last.generation() + GENERATION_GAP, 0),
+                LogEnd.EMPTY,
+                Map.of());
+    }
+
+    private Reach beyondLostReplicas(GroupRecord group) {
+        long used = log(group).position();
+        if (group.reach().limit() != Reach.ANY.limit()) {
+            used = Math.max(used, group.reach().limit());
+        }
+        if (isSelfElected(group) && !logs.containsKey(group.group())) {
+            used = Math.max(used, UNKNOWN_POSITION);
+        }
+        return new Reach(used + POSITION_GAP, used + POSITION_GAP + 1);
+    }
+
+    /** Returns whether a group continues from a log on this node, in a new strategy epoch. */
+    public boolean restartsHere(GroupRecord group) {
+        return !keepsMajority(group) && survivors(group).contains(self);
+    }
+
+    /**
+     * Returns whether the group continues from this node's log alone, and no later master is known.
+     * Records that are not known to be committed may then have been acknowledged, and are kept.
+     */
+    public boolean commitsWholeLog(GroupRecord group) {
+        return restartsHere(group)
+                && survivors(group).size() == 1
+                && (wasInSync(group) || log(group).term().compareTo(lastKnownTerm(group)) >= 0);
+    }
+
+    /** Describes the outcome for each group. */
+    public List<GroupPlan> plans() {
+        return before.groups().values().stream()
+                .map(
+                        group ->
+                                new GroupPlan(
+                                        group.group(),
+                                        group.options().getOrDefault("strategy", strategy(group)),
+                                        survivors(group),
+                                        loss(group)))
+                .toList();
+    }
+
+    private String loss(GroupRecord group) {
+        Set<NodeId> survivors = survivors(group);
+        if (survivors.isEmpty()) {
+            return "ALL messages: no replica survives";
+        }
+        if (keepsMajority(group) || survivors.size() == group.members().size()) {
+            return "nothing";
+        }
+        if (isSelfElected(group)) {
+            return "messages that only the lost majority had";
+        }
+        if (survivors.stream().noneMatch(group::hasAll)) {
+            return "all messages since the survivors fell out of sync";
+        }
+        boolean isAsync = group.options().getOrDefault("strategy", strategy(group)).equals(ASYNC);
+        return isAsync && survivors.stream().noneMatch(node -> node.equals(group.master()))
+                ? "the last messages of the lost master"
+                : "nothing, unless the lost nodes continued without this one";
+    }
+
+    private boolean wasInSync(GroupRecord group) {
+        return !isSelfElected(group) && group.hasAll(self);
+    }
+
+    private Term lastKnownTerm(GroupRecord group) {
+        return Stream.concat(
+                        Stream.of(group.term()),
+                        before.elections().of(group.group()).stream().map(Election::term))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    private LogEnd log(GroupRecord group) {
+        return logs.getOrDefault(group.group(), LogEnd.EMPTY);
+    }
+
+    private Set<NodeId> survivors(GroupRecord group) {
+        Set<NodeId> survivors = new TreeSet<>(group.members());
+        survivors.removeAll(lost);
+        if (!logs.containsKey(group.group())) {
+            survivors.remove(self);
+        }
+        return survivors;
+    }
+
+    private boolean keepsMajority(GroupRecord group) {
+        return isSelfElected(group)
+                && survivors(group).size() >= VoterSet.majority(group.members().size());
+    }
+
+    /** A first epoch without registrations can also be that of a group that has never started. */
+    private boolean isSelfElected(GroupRecord group) {
+        return group.isSelfElected() && !Set.of(SYNC, ASYNC).contains(strategy(group));
+    }
+
+    private String strategy(GroupRecord group) {
+        return group.era().isFirst()
+                ? initialStrategies.getOrDefault(group.group(), SYNC)
+                : group.era().strategy();
+    }
+}

@@ -1,0 +1,199 @@
+package io.waystation.controller.node;
+
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.GroupRecord;
+import io.waystation.controller.RecoveryRules;
+import io.waystation.controller.protocol.RecordCodec.Snapshot;
+import io.waystation.spi.Check;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.mastership.Era;
+import io.waystation.spi.mastership.LogEnd;
+import io.waystation.spi.mastership.ReplicaEra;
+import io.waystation.spi.recovery.QuorumRecovery;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.topology.GroupDefinition;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Applies {@link RecoveryRules} to the files of a stopped node. The launcher loads this class by
+ * name, outside the OSGi container and without SOFAJRaft. Stateless.
+ */
+public final class OfflineRecovery implements QuorumRecovery {
+    private record Survey(StoredVoter voter, RecoveryRules rules, Plan plan) {}
+
+    @Override
+    public Plan preview(Request request) throws IOException {
+        return survey(request).plan;
+    }
+
+    @Override
+    public Plan recover(Request request) throws IOException {
+        Survey survey = survey(request);
+        int member = new SecureRandom().nextInt(1, Integer.MAX_VALUE);
+        ControllerState next = survey.rules.state(member, request.timeMs());
+        for (GroupRecord group : survey.voter.state().groups().values()) {
+            if (survey.rules.restartsHere(group)) {
+                Era era = Objects.requireNonNull(next.group(group.group())).era();
+                prepareReplica(request, group.group(), era, survey.rules.commitsWholeLog(group));
+            }
+        }
+        VoterDirectory staged = staged(request);
+        try (ControllerDatabase database = ControllerDatabase.open(staged.path())) {
+            database.replace(new Snapshot(survey.voter.index() + 1, next));
+        }
+        DurableFiles.fsync(staged.database());
+        DurableFiles.replace(staged.recoveredMarker(), "");
+        Path unused = current(request).setAside("replaced");
+        DurableFiles.move(staged.path(), current(request).path());
+        return survey.plan;
+    }
+
+    /** The replica enters the new epoch now, so that it never rejoins its old Raft group. */
+    private static void prepareReplica(
+            Request request, GroupName group, Era era, boolean commitsWholeLog) throws IOException {
+        Path directory = replica(request, group);
+        try (GroupStore store = request.stores().openWithFsync(group, directory)) {
+            if (commitsWholeLog) {
+                DurableFiles.replace(
+                        directory.resolve(COMMIT_MARKER),
+                        Long.toString(store.log().bounds().lastIndex()));
+            }
+            new ReplicaEra(
+                            era.strategy(),
+                            era.since(),
+                            era.start(),
+                            List.of(),
+                            false,
+                            store.appliedIndex())
+                    .keep(store.log().meta());
+        }
+    }
+
+    private static Survey survey(Request request) throws IOException {
+        VoterDirectory current = current(request);
+        VoterDirectory staged = staged(request);
+        if (Files.notExists(current.path()) && Files.exists(staged.recoveredMarker())) {
+            // An earlier run was interrupted between its two renames.
+            DurableFiles.move(staged.path(), current.path());
+        }
+        VoterDirectory.delete(staged.path());
+        StoredVoter voter = new StoredVoter(current, staged, request.stores());
+        ControllerState state = voter.state();
+        Check.input(
+                state.voters().version() > 0,
+                "Node %s has no usable controller state%s. Run the command on a node that was a"
+                    + " voter; if none is left, run 'waystation backup restore', or start a new"
+                    + " cluster with 'waystation node reset' and republish the messages from the"
+                    + " quarantine",
+                request.self(),
+                voter.warnings().isEmpty() ? "" : " " + voter.warnings());
+        Set<NodeId> lost = lost(request, state);
+        List<String> notes = new ArrayList<>(describe(state));
+        voter.warnings().forEach(warning -> notes.add("Warning: " + warning));
+        if (!state.voters().nodes().contains(request.self())) {
+            notes.add("Warning: this node is no longer a voter, so its state may be old");
+        }
+        RecoveryRules rules =
+                new RecoveryRules(
+                        state,
+                        request.self(),
+                        lost,
+                        logs(request, state, notes),
+                        strategies(request, state));
+        return new Survey(voter, rules, new Plan(lost, rules.plans(), notes));
+    }
+
+    private static Set<NodeId> lost(Request request, ControllerState state) {
+        Set<NodeId> known = RecoveryRules.voters(state);
+        Set<NodeId> lost = new TreeSet<>(request.lost().isEmpty() ? known : request.lost());
+        known.addAll(state.topology().nodes().keySet());
+        state.groups().values().forEach(group -> known.addAll(group.members()));
+        known.remove(request.self());
+        Check.input(
+                known.containsAll(request.lost()),
+                "--lost names %s, but the other nodes of this cluster are %s",
+                request.lost(),
+                known);
+        lost.remove(request.self());
+        return lost;
+    }
+
+    /** As in the broker, the node's settings prevail for the groups that they name. */
+    private static Map<GroupName, String> strategies(Request request, ControllerState state) {
+        NodeDescription node = new NodeDescription(request.settings());
+        Map<GroupName, String> strategies = new TreeMap<>();
+        for (GroupName group : state.groups().keySet()) {
+            GroupDefinition definition = state.topology().groups().get(group);
+            strategies.put(
+                    group,
+                    definition != null
+                                    && (definition.origin() == GroupDefinition.Origin.CREATED
+                                            || !node.lists(group))
+                            ? definition.initialStrategy()
+                            : node.strategy());
+        }
+        return strategies;
+    }
+
+    private static List<String> describe(ControllerState state) {
+        return List.of(
+                "Kept: the topology, revision %d of the configuration, %d accounts, %d API tokens, the client users, and access control (%s)"
+                        .formatted(
+                                state.configuration().revision(),
+                                count(state, "account."),
+                                count(state, "token."),
+                                state.keyValues().values().getOrDefault("access-control", "off")),
+                "May be lost: changes to these that the lost voters made while this node was"
+                        + " stopped or disconnected");
+    }
+
+    private static long count(ControllerState state, String prefix) {
+        return state.keyValues().values().keySet().stream()
+                .filter(key -> key.startsWith(prefix))
+                .count();
+    }
+
+    private static Map<GroupName, LogEnd> logs(
+            Request request, ControllerState state, List<String> notes) {
+        Map<GroupName, LogEnd> logs = new TreeMap<>();
+        for (GroupName group : state.groups().keySet()) {
+            if (Files.isDirectory(replica(request, group))) {
+                try (GroupStore store =
+                        request.stores().openWithFsync(group, replica(request, group))) {
+                    logs.put(group, LogEnd.of(store.log().bounds()));
+                } catch (WaystationException e) {
+                    notes.add(
+                            "Warning: this node's replica of %s cannot be opened and counts as lost: %s"
+                                    .formatted(group, e.getMessage()));
+                }
+            }
+        }
+        return logs;
+    }
+
+    private static Path replica(Request request, GroupName group) {
+        return request.data().resolve("groups").resolve(group.value());
+    }
+
+    private static VoterDirectory current(Request request) {
+        return new VoterDirectory(request.data().resolve("controller"));
+    }
+
+    private static VoterDirectory staged(Request request) {
+        return new VoterDirectory(request.data().resolve("controller.recovering"));
+    }
+}

@@ -1,0 +1,97 @@
+package io.waystation.controller.node;
+
+import io.waystation.controller.schema.DatabaseDamage;
+import io.waystation.spi.file.DurableFiles;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/** The layout of {@code data/controller}, and its replacement. Methods block for the disk. */
+record VoterDirectory(Path path) {
+    /** How many replaced directories are kept for each cause. They contain no messages. */
+    private static final int KEPT_MAX = 10;
+
+    /** With less free space, a failure is attributed to the full disk. */
+    private static final long FREE_BYTES_MIN = 64 << 20;
+
+    Path raft() {
+        return path.resolve("raft");
+    }
+
+    Path database() {
+        return path.resolve("controller.mv.db");
+    }
+
+    boolean hasDatabase() {
+        return database().toFile().length() > 0;
+    }
+
+    /** Exists once the state was found to differ from that of a majority. */
+    Path divergedMarker() {
+        return path.resolve("diverged");
+    }
+
+    /** Exists from {@code cluster recover} until the next start has created the new Raft group. */
+    Path recoveredMarker() {
+        return path.resolve("recovered");
+    }
+
+    /** Returns whether new files would cure a failure to open or run the voter. */
+    boolean isDamage(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof VoterDamagedException) {
+                return true;
+            }
+            if (cause instanceof SQLException sql) {
+                return DatabaseDamage.isCauseOf(sql) && hasRoom();
+            }
+            if ((cause instanceof FileSystemException && !(cause instanceof NoSuchFileException))
+                    || String.valueOf(cause.getMessage()).contains("by a newer release")) {
+                return false;
+            }
+        }
+        return hasRoom();
+    }
+
+    private boolean hasRoom() {
+        return path.toFile().getUsableSpace() >= FREE_BYTES_MIN;
+    }
+
+    /** Renames the closed directory to {@code controller.CAUSE-N}, and returns that path. */
+    Path setAside(String cause) throws IOException {
+        String prefix = path.getFileName() + "." + cause + "-";
+        int number;
+        try (Stream<Path> siblings = Files.list(path.resolveSibling("."))) {
+            number =
+                    1
+                            + siblings.map(sibling -> sibling.getFileName().toString())
+                                    .filter(name -> name.startsWith(prefix))
+                                    .map(name -> name.substring(prefix.length()))
+                                    .filter(suffix -> suffix.matches("[0-9]{1,9}"))
+                                    .mapToInt(Integer::parseInt)
+                                    .max()
+                                    .orElse(0);
+        }
+        delete(path.resolveSibling(prefix + (number - KEPT_MAX)));
+        Path kept = path.resolveSibling(prefix + number);
+        DurableFiles.move(path, kept);
+        return kept;
+    }
+
+    /** Deletes a directory with its content, if it exists. */
+    static void delete(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (Stream<Path> all = Files.walk(directory)) {
+                for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(each);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.waystation.launcher.node;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.launcher.config.Settings;
+import io.waystation.launcher.home.Home;
+import io.waystation.launcher.home.Installation;
+import io.waystation.launcher.home.StartException;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.recovery.QuorumRecovery;
+import io.waystation.store.lmdb.LmdbGroupStoreProvider;
+
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Runs the controller's {@link QuorumRecovery} on a stopped node, whose lock the caller holds. A
+ * refusal is a {@link StartException}.
+ */
+public record ClusterRecovery(Home home, Settings settings) {
+    private static final String IMPLEMENTATION = "io.waystation.controller.node.OfflineRecovery";
+    private static final String BUNDLES = "(waystation-controller|h2)-.*\\.jar";
+
+    /**
+     * Returns the plan, after carrying it out unless this is a dry run.
+     *
+     * @param lost the nodes whose data is lost; if empty, all other voters
+     */
+    public QuorumRecovery.Plan run(Set<NodeId> lost, boolean isDryRun) throws IOException {
+        new ClusterRestore(home).requireComplete();
+        QuorumRecovery.Request request =
+                new QuorumRecovery.Request(
+                        new NodeId(settings.text("node.id")),
+                        home.data(),
+                        new LmdbGroupStoreProvider(settings.values()),
+                        lost,
+                        settings.values(),
+                        System.currentTimeMillis());
+        try (URLClassLoader loader = new URLClassLoader(bundles(), getClass().getClassLoader())) {
+            QuorumRecovery recovery = instantiate(loader);
+            QuorumRecovery.Plan plan = recovery.preview(request);
+            if (!isDryRun) {
+                DurableFiles.replace(marker(home), "");
+                plan = recovery.recover(request);
+                audit(request, plan);
+                DurableFiles.delete(marker(home));
+            }
+            return plan;
+        }
+    }
+
+    /** Keeps a node from starting on partly recovered data. */
+    static void requireComplete(Home home) {
+        if (Files.exists(marker(home))) {
+            throw new StartException(
+                    "A recovery of "
+                            + home.root()
+                            + " was interrupted. Run 'waystation cluster recover --yes' again");
+        }
+    }
+
+    static Path marker(Home home) {
+        return home.data().resolve("recovery.incomplete");
+    }
+
+    /** The controller is a bundle, and normally not on the launcher's class path. */
+    private URL[] bundles() throws IOException {
+        List<URL> urls = new ArrayList<>();
+        if (getClass().getResource("/" + IMPLEMENTATION.replace('.', '/') + ".class") == null) {
+            try (Stream<Path> files =
+                    Files.walk(Installation.find().bundles(), 2, FileVisitOption.FOLLOW_LINKS)) {
+                for (Path file : files.toList()) {
+                    if (file.getFileName().toString().matches(BUNDLES)) {
+                        urls.add(file.toUri().toURL());
+                    }
+                }
+            }
+        }
+        return urls.toArray(URL[]::new);
+    }
+
+    private static QuorumRecovery instantiate(ClassLoader loader) {
+        try {
+            return loader.loadClass(IMPLEMENTATION)
+                    .asSubclass(QuorumRecovery.class)
+                    .getConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new StartException("The installation lacks the controller's bundle: " + e, e);
+        }
+    }
+
+    /** Appends to the spool that the node moves to its audit log at the next start. */
+    private void audit(QuorumRecovery.Request request, QuorumRecovery.Plan plan)
+            throws IOException {
+        Map<String, Object> entry =
+                Map.of(
+                        "atMs",
+                        request.timeMs(),
+                        "who",
+                        "os:" + System.getProperty("user.name"),
+                        "from",
+                        "command line",
+                        "action",
+                        "RECOVER_CLUSTER",
+                        "target",
+                        request.self().value(),
+                        "before",
+                        "",
+                        "after",
+                        "lost=" + plan.lost(),
+                        "result",
+                        "done");
+        Files.writeString(
+                home.data().resolve("client-audit.jsonl"),
+                "\n" + new ObjectMapper().writeValueAsString(entry),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND,
+                StandardOpenOption.DSYNC);
+    }
+}

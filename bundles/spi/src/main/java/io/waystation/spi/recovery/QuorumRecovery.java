@@ -1,0 +1,68 @@
+package io.waystation.spi.recovery;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.store.GroupStoreProvider;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Makes a stopped voter the only voter of its cluster, after a majority of the voters is lost.
+ * Methods block for the disk. The caller must hold the lock of the data directory.
+ *
+ * <p>Both methods fail with a {@link io.waystation.spi.WaystationException} ({@code ERROR}) if the
+ * node has no usable controller state.
+ */
+@ProviderType
+public interface QuorumRecovery {
+    /**
+     * A file in a replica's directory with the index of its last frame. If the log still ends
+     * there, the broker treats all of it as committed.
+     */
+    String COMMIT_MARKER = "recovered-commit";
+
+    /** Returns what {@link #recover} would do, and changes no data. */
+    Plan preview(Request request) throws IOException;
+
+    /**
+     * Rewrites the node's data. If it is interrupted, the node must not start until a second call
+     * has succeeded.
+     */
+    Plan recover(Request request) throws IOException;
+
+    /**
+     * The node to continue from.
+     *
+     * @param lost the nodes whose data is lost; if empty, all other voters
+     * @param settings the node's settings, by key
+     * @param timeMs the wall clock; of two recoveries, the later one prevails
+     */
+    record Request(
+            NodeId self,
+            Path data,
+            GroupStoreProvider stores,
+            Set<NodeId> lost,
+            Map<String, Object> settings,
+            long timeMs) {}
+
+    /**
+     * What a recovery keeps and what it may lose.
+     *
+     * @param notes sentences for the operator about the cluster as a whole
+     */
+    record Plan(Set<NodeId> lost, List<GroupPlan> groups, List<String> notes) {}
+
+    /**
+     * The outcome for one broker group.
+     *
+     * @param survivors the members whose replica the group continues from
+     * @param loss what may be lost, for the operator
+     */
+    record GroupPlan(GroupName group, String strategy, Set<NodeId> survivors, String loss) {}
+}
