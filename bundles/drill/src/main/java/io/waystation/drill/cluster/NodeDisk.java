@@ -1,5 +1,7 @@
 package io.waystation.drill.cluster;
 
+import io.waystation.spi.file.DurableFiles;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +45,7 @@ public final class NodeDisk {
     public void replaceWithSnapshotOf(NodeDisk source) {
         try {
             delete(data);
-            Files.move(source.snapshot, data);
+            DurableFiles.move(source.snapshot, data);
         } catch (IOException e) {
             throw failed("replace", e);
         }
