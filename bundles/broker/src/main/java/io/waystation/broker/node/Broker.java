@@ -104,7 +104,8 @@ public final class Broker implements AutoCloseable {
         List<SerialExecutor> started = List.of();
         try {
             StoreCopies.settle(node.stores(), options.group(), options.folder());
-            RestoredStore.complete(node.stores(), options.group(), options.folder());
+            boolean isRestored =
+                    RestoredStore.complete(node.stores(), options.group(), options.folder());
             RecoveredStore.complete(node.stores(), options.group(), options.folder());
             opened = node.stores().open(options.group(), options.folder());
             HostAddress storeHost = port.storeHost();
@@ -118,6 +119,9 @@ public final class Broker implements AutoCloseable {
             engine.site().fence().configure(node.site().of(options.group()));
             routes = new RoutePublisher(node.routes(), options, port, engine, clock);
             services = new ClientServices(options, node, engine, storeHost, readers, timers);
+            if (isRestored) {
+                services.sessions().redelivery().restoredAt(store.log().bounds().endPosition());
+            }
             automaticTopics = new AutomaticTopics(services.context(), executor);
             jms =
                     new JmsService(

@@ -35,10 +35,12 @@ public final class RestoredStore {
     /**
      * Does nothing for any other store. Call it before the store is opened; it resumes after a
      * crash.
+     *
+     * @return whether the store was being restored
      */
-    public static void complete(GroupStoreProvider stores, GroupName group, Path directory) {
+    public static boolean complete(GroupStoreProvider stores, GroupName group, Path directory) {
         if (Files.notExists(RestoreLog.in(directory))) {
-            return;
+            return false;
         }
         LOG.info("Group {}: completing the restore from a backup", group);
         try (GroupStore store = stores.openWithFsync(group, directory)) {
@@ -53,6 +55,7 @@ public final class RestoredStore {
                     "Group {} is restored and continues at position {}",
                     group,
                     store.status().appliedPosition());
+            return true;
         } catch (IOException e) {
             throw new WaystationException(
                     Category.FATAL,

@@ -11,6 +11,8 @@ import io.waystation.client.StartFrom;
 import io.waystation.client.Waystation;
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.spi.NodeId;
+import io.waystation.store.lmdb.backup.Backup;
+import io.waystation.store.lmdb.backup.RestorePoint;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -140,6 +142,31 @@ class LostRetryTest {
                 brokers.endLease(master, 1_000);
                 assertNotEquals(ResponseCode.SUCCESS, client.send("%RETRY%C", "second").code());
             }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aRestoreWithoutAGapRedirectsTheConsumerToo() throws Exception {
+        Path backup = directory.resolve("backup");
+        try (ThreeBrokers old = new ThreeBrokers(directory.resolve("old"), AsyncStrategy::new)) {
+            new GroupOperator(old).send(TOPIC, "m", 20);
+            old.awaitEqual();
+            old.broker(old.awaitSettled()).maintenance().backup(backup, null, (_, _) -> {});
+        }
+        Path restored = directory.resolve("new");
+        for (NodeId node : ThreeBrokers.NODES) {
+            RestorePoint.endOf(Backup.in(backup).getFirst())
+                    .restoreTo(restored.resolve(node.value()).resolve("g1"), false, 0);
+        }
+        try (ThreeBrokers brokers = new ThreeBrokers(restored, AsyncStrategy::new);
+                RawClient consumer =
+                        new RawClient(brokers.broker(brokers.awaitSettled()).endpoint())) {
+            assertEquals(ResponseCode.SYSTEM_ERROR, consumer.code(commit(20)));
+            assertEquals(ResponseCode.PULL_OFFSET_MOVED, consumer.code(pull(20, 20)));
+            assertEquals(ResponseCode.SUCCESS, consumer.code(pull(0, 0)));
+            assertEquals(ResponseCode.SUCCESS, consumer.code(pull(10, 10)));
+            assertEquals(ResponseCode.SUCCESS, consumer.code(commit(20)));
         }
     }
 

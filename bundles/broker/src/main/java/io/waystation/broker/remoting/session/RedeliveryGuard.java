@@ -40,6 +40,9 @@ public final class RedeliveryGuard {
     private final Map<Key, Backlog> backlogs = new ConcurrentHashMap<>();
     private final AtomicBoolean hasOverflowed = new AtomicBoolean();
 
+    /** Where a restored log ended when it was opened; -1 for any other. */
+    private volatile long restoredPosition = -1;
+
     private record Key(String group, long queue) {}
 
     /**
@@ -57,6 +60,14 @@ public final class RedeliveryGuard {
         this.engine = engine;
         this.sessions = sessions;
         this.clock = clock;
+    }
+
+    /**
+     * Treats the end of a restored log as a gap, since a restore may reuse the lost offsets. This
+     * lasts until the replica is closed.
+     */
+    public void restoredAt(long position) {
+        restoredPosition = position;
     }
 
     /** Forgets all progress. Call it when mastership begins or ends. */
@@ -185,6 +196,9 @@ public final class RedeliveryGuard {
                 gap != null;
                 gap = index.holeFrom(gap.end())) {
             last = gap;
+        }
+        if (last == null && restoredPosition >= 0) {
+            last = new Hole(index.offsetFrom(restoredPosition), Long.MAX_VALUE);
         }
         return last == null ? null : track(new Key(group, queue), last);
     }
