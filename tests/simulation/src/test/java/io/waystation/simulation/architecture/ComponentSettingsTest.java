@@ -29,6 +29,9 @@ class ComponentSettingsTest {
                     .haveSimpleNameEndingWith("Settings")
                     .and()
                     .doNotHaveName("data_folder")
+                    .and()
+                    // Only tests with several nodes in one JVM set it.
+                    .doNotHaveName("clock_offsetMs")
                     .should(
                             ArchCondition.from(
                                     DescribedPredicate.describe(
