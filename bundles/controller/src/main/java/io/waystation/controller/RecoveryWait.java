@@ -147,7 +147,7 @@ public final class RecoveryWait {
 
     /** A missing replica may have terms that a rolled-back controller has forgotten. */
     private static Elect skipTerms(GroupRecord group, Elect elect, Heard heard) {
-        if (heard.ends().keySet().containsAll(group.inSync())) {
+        if (heard.ends().keySet().containsAll(group.members())) {
             return elect;
         }
         Map<NodeId, LogEnd> ends = new TreeMap<>(elect.ends());

@@ -85,6 +85,7 @@ class RecoveryWaitTest {
         restart(B, 5, 0);
 
         assertEquals(A, elect(0));
+        assertTrue(group.group().term().hasSkippedSince(TERM), "c may know later terms");
     }
 
     @Test

@@ -90,6 +90,16 @@ final class Members implements AutoCloseable {
         }
     }
 
+    /** Copies a directory of this group, such as a closed member's. */
+    void copy(String from, String to) throws IOException {
+        Path source = folder.resolve(from);
+        try (Stream<Path> files = Files.walk(source)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, folder.resolve(to).resolve(source.relativize(file)));
+            }
+        }
+    }
+
     List<Member> all() {
         return new ArrayList<>(open.values());
     }

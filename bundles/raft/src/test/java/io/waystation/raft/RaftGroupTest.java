@@ -10,6 +10,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** What a group promises, with one member and with three. */
 class RaftGroupTest {
@@ -49,6 +51,42 @@ class RaftGroupTest {
         try (Members again = new Members(folder, 3, NO_SNAPSHOTS)) {
             commit(again, committed, 5);
             awaitAll(again, committed);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void anOlderDiskAndALaggingMemberDoNotUndoCommands(@TempDir Path folder) throws Exception {
+        List<String> committed = new ArrayList<>();
+        try (Members members = new Members(folder, 3, NO_SNAPSHOTS)) {
+            List<NodeId> ids = members.ids();
+            commit(members, committed, 5);
+            awaitAll(members, committed);
+            members.close(ids.get(0));
+            members.copy("n1", "older");
+            members.open(ids.get(0));
+            awaitAll(members, committed);
+            members.close(ids.get(1));
+            commit(members, committed, 5);
+            ids.forEach(members::close);
+            members.wipe(ids.get(0));
+            members.copy("older", "n1");
+
+            members.open(ids.get(0));
+            members.open(ids.get(1));
+            long sinceNs = System.nanoTime();
+            Members.await(
+                    () -> {
+                        assertEquals(
+                                0,
+                                members.all().stream().filter(it -> it.group().isLeader()).count(),
+                                "leaders without n3");
+                        return System.nanoTime() - sinceNs > TimeUnit.SECONDS.toNanos(3);
+                    },
+                    () -> "the time of an election");
+            members.open(ids.get(2));
+
+            awaitAll(members, committed);
         }
     }
 

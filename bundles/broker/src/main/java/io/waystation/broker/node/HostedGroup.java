@@ -242,6 +242,9 @@ public final class HostedGroup implements AutoCloseable {
     }
 
     private void report(@Nullable String reason) {
+        if (reason != null) {
+            node.controllers().reportUnavailable(options.group());
+        }
         if (!Objects.equals(reason, stopReason)) {
             stopReason = reason;
             healthListener.run();

@@ -67,6 +67,7 @@ final class LeadingVoter {
     private final ElectionWitness witness;
     private final GroupMembers members;
     private final RecoveryWait recovery;
+    private final ForgottenDecisions forgotten = new ForgottenDecisions();
     private final Map<GroupName, Hearing> hearings = new HashMap<>();
     private final Map<ControllerCommand, Long> proposedNs = new HashMap<>();
     private final Map<GroupName, Long> relievedNs = new HashMap<>();
@@ -104,6 +105,7 @@ final class LeadingVoter {
                 elect(group, questions);
                 relieve(group);
                 extend(group);
+                catchUp(group);
             }
             members.invite(group, state.topology());
         }
@@ -307,6 +309,19 @@ final class LeadingVoter {
             relievedNs.put(group.group(), ports.nowNs());
             ports.send(master, new HandOverOrder(group.group(), group.version(), next));
         }
+    }
+
+    private void catchUp(GroupRecord group) {
+        long now = ports.nowNs();
+        GroupCommand due = forgotten.check(group, heard.views(group, now), now);
+        if (due != null) {
+            propose(due);
+        }
+    }
+
+    /** Whether this voter may confirm the lease of a group's master. */
+    boolean mayConfirm(GroupName group) {
+        return !forgotten.needsElection(group);
     }
 
     private void extend(GroupRecord group) {

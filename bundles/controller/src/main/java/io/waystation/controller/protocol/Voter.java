@@ -221,6 +221,7 @@ public final class Voter {
         boolean isConfirmed =
                 mayPromise
                         && beat.masterIn() != null
+                        && (lead == null || lead.mayConfirm(group.group()))
                         && promises.beat(group, node, beat.masterIn(), ports.nowNs());
         return isConfirmed || isNews
                 ? new Answer(

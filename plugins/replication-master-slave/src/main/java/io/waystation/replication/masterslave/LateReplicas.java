@@ -144,6 +144,10 @@ final class LateReplicas {
     /** A replica follows this master, so it has nothing that the master lacks. */
     void followed(NodeId node) {
         uncompared.remove(node);
+    }
+
+    /** A replica is no longer missing. */
+    void returned(NodeId node) {
         if (missing.remove(node)) {
             context.listener().alarms().clear(RecoveryAlarms.ELECTED_WITHOUT, node.value());
         }
@@ -154,8 +158,8 @@ final class LateReplicas {
         GroupDecision decision = inSync.confirmed();
         List.copyOf(missing).stream()
                 .filter(node -> !decision.members().containsKey(node))
-                .forEach(this::followed);
-        // By then the replicas that did report are following.
+                .forEach(this::returned);
+        // By then the replicas that did report have greeted this master.
         if (!hasRaisedAlarms && nowNs() - electedNs >= START_DELAY_NS) {
             hasRaisedAlarms = true;
             missing.forEach(
@@ -181,7 +185,7 @@ final class LateReplicas {
 
     /** Clears the alarms. */
     void close() {
-        List.copyOf(missing).forEach(this::followed);
+        List.copyOf(missing).forEach(this::returned);
     }
 
     private boolean send(NodeId to, Message message) {

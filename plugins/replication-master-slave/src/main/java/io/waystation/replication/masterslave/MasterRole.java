@@ -243,6 +243,7 @@ final class MasterRole implements Role {
 
     private void greeted(Follower follower, Hello hello) {
         follower.greet(hello.session(), hello.registration());
+        late.returned(follower.node());
         long index = log.lastIndexUpTo(hello.index(), hello.indexTerm());
         Term there = log.termAt(index);
         if (there == null || isGone(index + 1)) {

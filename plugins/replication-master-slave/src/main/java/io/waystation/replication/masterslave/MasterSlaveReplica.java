@@ -157,6 +157,9 @@ final class MasterSlaveReplica implements Replica {
         if (latest.isMaster(context.node())) {
             if (role instanceof MasterRole master && master.term().equals(latest.term())) {
                 master.decided(latest);
+            } else if (latest.term().compareTo(log.bounds().lastTerm()) < 0) {
+                // The controller has returned with an older disk, and will elect again.
+                enter(null);
             } else {
                 enter(new MasterRole(context, log, promise, latest, gone));
             }

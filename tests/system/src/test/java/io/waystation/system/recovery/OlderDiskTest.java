@@ -91,6 +91,33 @@ final class OlderDiskTest {
     }
 
     @Test
+    void theOnlyVoterReturnsOlderWhileTheOthersRun(@TempDir Path copies) throws Exception {
+        try (ThreeNodes nodes = new ThreeNodes("sync", Map.of("controller.voters", "n1"))) {
+            LocalCluster cluster = nodes.cluster();
+            Path data = nodes.home("n1").resolve("data");
+            nodes.start();
+            send(nodes, 10);
+            cluster.pause("n1");
+            copy(data, copies.resolve("n1"));
+            cluster.resume("n1");
+            for (String master : List.of("n2", "n3", "n2", "n3")) {
+                cluster.awaitInSync(ThreeNodes.LIMIT);
+                cluster.handOver(ThreeNodes.GROUP, master, ThreeNodes.LIMIT);
+                send(nodes, 10);
+            }
+            cluster.kill("n1");
+            Files.move(data, nodes.home("n1").resolve("lost"));
+            copy(copies.resolve("n1"), data);
+
+            cluster.start(List.of("n1"), ThreeNodes.LIMIT);
+
+            cluster.awaitInSync(Duration.ofMinutes(1));
+            send(nodes, 10);
+            assertAllReceived(nodes, "Readers");
+        }
+    }
+
+    @Test
     void dataOnNewVolumesStartsNormally(@TempDir(factory = InMemory.class) Path volume)
             throws Exception {
         try (ThreeNodes nodes = new ThreeNodes("sync", Map.of())) {
