@@ -13,6 +13,8 @@ import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.replication.AdoptedLog;
+import io.waystation.spi.store.GroupStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +41,24 @@ class RaftLogTest {
                             members.network().transport(new NodeId("n1")), SmallStores.PROVIDER);
             assertEquals(OptionalInt.of(0), logs.number(log, Term.NONE));
             assertFalse(logs.hasVoted(log));
+        }
+    }
+
+    /** Its peers would otherwise join as new members, and nobody would have a majority. */
+    @Test
+    void theTermOfAnAdoptedLogIsNotAVote(@TempDir Path folder) {
+        NodeId first = new NodeId("n1");
+        try (GroupStore store = SmallStores.open(folder.resolve(first.value()))) {
+            AdoptedLog.mark(store.log(), new Term(7));
+        }
+        try (LogMembers members = LogMembers.withOne(folder)) {
+            MessageLog log = members.all().getFirst().store().log();
+            RaftLogs logs =
+                    new SofaRaftGroups(members.network().transport(first), SmallStores.PROVIDER);
+            assertFalse(logs.hasVoted(log));
+
+            members.open(new NodeId("n2"));
+            LogMembers.await(() -> logs.hasVoted(log));
         }
     }
 

@@ -123,7 +123,7 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
 
     @Override
     public boolean hasVoted(MessageLog log) {
-        return new LogMetaVotes(log.meta()).isKnown();
+        return new LogMetaVotes(log.meta()).hasVoted();
     }
 
     @Override

@@ -8,12 +8,16 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 
+import io.waystation.spi.Term;
 import io.waystation.spi.log.LogMeta;
+import io.waystation.spi.replication.AdoptedLog;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Term and vote, durable beside the log. For SOFAJRaft, which calls it under its lock. */
 public final class LogMetaVotes implements RaftMetaStorage {
@@ -39,6 +43,17 @@ public final class LogMetaVotes implements RaftMetaStorage {
     /** Whether a member has ever kept a term beside this log. */
     public boolean isKnown() {
         return meta.get(NAME) != null;
+    }
+
+    /**
+     * Returns whether the group has begun, as far as this member knows. A founder of a restored or
+     * seeded group starts with the term of its adopted log, which is not a vote.
+     */
+    public boolean hasVoted() {
+        boolean isFounderAtFirstTerm =
+                MemberNumber.of(meta, Term.NONE).equals(OptionalInt.of(0))
+                        && AdoptedLog.lastTerm(meta).equals(Optional.of(new Term(keptTerm())));
+        return isKnown() && !isFounderAtFirstTerm;
     }
 
     /** The term that is kept beside this log; 0 before the first vote. */
