@@ -30,7 +30,9 @@ final class ScenarioRun implements AutoCloseable {
         this.transcript = transcript;
         producers = new Producers(deployment, ledger);
         disks = new DiskAccidents(deployment, ledger, producers, transcript);
-        operator = new SimulatedOperator(deployment, ledger, transcript);
+        operator =
+                new SimulatedOperator(
+                        deployment, ledger, transcript, volume.resolve("first-backup"));
         invariants = new Invariants(deployment, ledger, transcript);
     }
 
@@ -112,11 +114,11 @@ final class ScenarioRun implements AutoCloseable {
         }
     }
 
-    private void recover(boolean prefersFailover) throws Exception {
+    private void recover(boolean prefersFailover) throws Throwable {
         producers.setPaused(false);
         invariants.checkOutageIsReported();
         try {
-            operator.recover(prefersFailover);
+            operator.recover(prefersFailover, disks);
         } catch (AssertionError notRecovered) {
             invariants.checkOneSiteWrites();
             throw notRecovered;

@@ -11,6 +11,7 @@ import io.waystation.simulation.embedded.NodeApi;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,10 @@ final class SimulatedOperator {
     /** How long a problem must last before the operator intervenes. */
     private static final Duration PATIENCE = Duration.ofSeconds(6);
 
+    /** In addition to the time that the alarm takes. */
+    private static final Duration CONTROLLER_PATIENCE = Duration.ofSeconds(10);
+
+    private static final String DAMAGED = "REPLICA_DAMAGED";
     private static final Pattern SITE_ADVICE =
             Pattern.compile("waystation dr (failover|reseed) --(to|site) ([ab])");
 
@@ -32,10 +37,14 @@ final class SimulatedOperator {
     private final Layout layout;
     private final MessageLedger ledger;
     private final Transcript transcript;
+    private final Path firstBackup;
+    private final Map<String, Deadline> withoutController = new HashMap<>();
     private String problem = "";
     private boolean mayFailOverToBlockedMirror;
 
-    SimulatedOperator(Deployment deployment, MessageLedger ledger, Transcript transcript) {
+    SimulatedOperator(
+            Deployment deployment, MessageLedger ledger, Transcript transcript, Path firstBackup) {
+        this.firstBackup = firstBackup;
         this.deployment = deployment;
         this.layout = deployment.layout;
         this.ledger = ledger;
@@ -50,6 +59,9 @@ final class SimulatedOperator {
         boolean isRepaired = layout.shape() != Layout.Shape.GROWN || deadline.await(this::repair);
         if (!isRepaired || !awaitHealthy(deadline)) {
             fail("The installation failed: " + problem);
+        }
+        if (layout.isStandalone() && !backUp(layout.brokers().getFirst(), firstBackup)) {
+            fail("The first backup failed");
         }
     }
 
@@ -126,13 +138,18 @@ final class SimulatedOperator {
      *
      * @param prefersFailover which of the two remedies for a blocked mirror is tried first
      */
-    void recover(boolean prefersFailover) throws Exception {
+    void recover(boolean prefersFailover, DiskAccidents disks) throws Throwable {
         deployment.heal();
         mayFailOverToBlockedMirror = prefersFailover;
         Deadline deadline = Deadline.after(Deadline.LIMIT);
         while (true) {
             for (String node : layout.nodes()) {
-                Optional<String> unused = deployment.start(node, Duration.ZERO);
+                if (deployment
+                        .start(node, Duration.ZERO)
+                        .orElse("")
+                        .contains("waystation backup restore")) {
+                    restore(node, disks);
+                }
             }
             long sinceNs = System.nanoTime();
             if (awaitHealthy(Deadline.after(PATIENCE))) {
@@ -142,8 +159,12 @@ final class SimulatedOperator {
             if (deadline.hasPassed()) {
                 fail("The operator cannot recover: " + problem);
             }
-            if (!layout.isStandalone()) {
-                layout.sites().forEach(this::recoverCluster);
+            for (String site : layout.sites()) {
+                if (!layout.isStandalone()) {
+                    recoverCluster(site);
+                } else if (hasAlarm(site, DAMAGED)) {
+                    restore(layout.nodes(site).getFirst(), disks);
+                }
             }
             if (layout.hasTwoSites()) {
                 recoverLink(!ledger.since(sinceNs).isEmpty());
@@ -151,7 +172,24 @@ final class SimulatedOperator {
         }
     }
 
-    private void recoverCluster(String site) {
+    /** The remedy for a damaged standalone node. */
+    private void restore(String node, DiskAccidents disks) throws Throwable {
+        transcript.note("operator at " + node + ": backup restore");
+        disks.restore(Layout.siteOf(node), firstBackup);
+        Optional<String> unused = deployment.start(node, Duration.ZERO);
+    }
+
+    private void recoverCluster(String site) throws Exception {
+        if (hasAlarm(site, "NO_CONTROLLER")) {
+            if (withoutController
+                    .computeIfAbsent(site, _ -> Deadline.after(CONTROLLER_PATIENCE))
+                    .hasPassed()) {
+                withoutController.remove(site);
+                recoverQuorum(site);
+            }
+            return;
+        }
+        withoutController.remove(site);
         String path = "/broker-groups/" + GROUP + "/unclean-election";
         try {
             JsonNode preview = api(site).get(path);
@@ -160,6 +198,34 @@ final class SimulatedOperator {
             }
         } catch (NodeApi.Refused e) {
             transcript.note("operator at " + site + " is refused: " + e.getMessage());
+        }
+    }
+
+    private boolean hasAlarm(String site, String kind) {
+        try {
+            JsonNode alarms = api(site).get("/alarms");
+            return alarms.findValuesAsText("kind").contains(kind)
+                    || alarms.findValuesAsText("subject").stream()
+                            .anyMatch(subject -> subject.startsWith(kind));
+        } catch (NodeApi.Refused e) {
+            return false;
+        }
+    }
+
+    /** Continues from the first node on which the command finds a surviving voter. */
+    private void recoverQuorum(String site) throws Exception {
+        for (String node : layout.nodes(site)) {
+            deployment.node(node).stop();
+        }
+        for (String node : layout.nodes(site)) {
+            try {
+                deployment.node(node).execute("cluster", "recover", "--yes");
+                transcript.note("operator at " + node + ": cluster recover");
+                Optional<String> unused = deployment.start(node, Duration.ZERO);
+                return;
+            } catch (NodeApi.Refused e) {
+                transcript.note("operator at " + node + " is refused: " + e.getMessage());
+            }
         }
     }
 
@@ -207,6 +273,10 @@ final class SimulatedOperator {
             if (!deployment.node(node).isRunning()) {
                 return Optional.of(node + " is not running");
             }
+        }
+        if (layout.isStandalone()
+                && layout.sites().stream().anyMatch(site -> hasAlarm(site, DAMAGED))) {
+            return Optional.of(DAMAGED);
         }
         String primary = layout.sites().getFirst();
         if (layout.hasTwoSites()) {

@@ -160,7 +160,12 @@ public final class EmbeddedNode {
                 new SettingsEditor(home, Map.of()),
                 Map.of("waystation.node", "settings"));
         for (String report : List.of("problem", "duplicate")) {
-            Consumer<String> launcher = text -> log.accept("Status (" + report + "): " + text);
+            Consumer<String> launcher =
+                    text -> {
+                        if (!text.isEmpty()) {
+                            log.accept("Status (" + report + "): " + text);
+                        }
+                    };
             offer(Consumer.class, launcher, Map.of("waystation.node", report));
         }
         List<String> configured =
