@@ -131,8 +131,8 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
         missing.removeAll(found);
         if (isClustered() && !missing.isEmpty()) {
             throw new StartException(
-                    "A cluster is restored as a whole, but there is no backup of %s. Name its directory too, or remove the group from broker.groups and from %s"
-                            .formatted(missing, home.groups()));
+                    "A cluster is restored as a whole, but there is no backup of %s. Name its backup with --with. To give the group up, remove it from broker.groups and run 'waystation node reset --yes' first"
+                            .formatted(missing));
         }
         return backups.stream()
                 .filter(backup -> groups.getOrDefault(backup.origin().group().value(), false))

@@ -132,7 +132,7 @@ final class BackupTest {
         Files.move(store, old);
         WaystationException refused =
                 assertThrows(WaystationException.class, () -> open(store).close());
-        assertTrue(String.valueOf(refused.getMessage()).contains("rename " + old));
+        assertTrue(String.valueOf(refused.getMessage()).contains("stays in " + old));
         Backup.in(folder.resolve("backup")).getFirst().restoreTo(store, false);
         assertFalse(Files.exists(old));
         open(store).close();

@@ -177,9 +177,9 @@ public final class Backup {
                     Category.FATAL,
                     "A restore to "
                             + store
-                            + " was interrupted. Nothing was changed: restore again, or rename "
-                            + old
-                            + " to recover the previous data");
+                            + " was interrupted. Run 'waystation backup restore' again; until then,"
+                            + " the previous data stays in "
+                            + old);
         }
     }
 
