@@ -151,7 +151,10 @@ public final class Broker implements AutoCloseable {
                             options.strategy(),
                             engine,
                             executor,
-                            home == null ? strategy -> ReplicaPorts.ALONE : home::ports);
+                            home == null ? strategy -> ReplicaPorts.ALONE : home::ports,
+                            () ->
+                                    options.members().size() == 1
+                                            && node.environment().features().isRejoining());
             port.vip().open();
             executor.execute(automaticTopics::look);
             routes.start(executor);

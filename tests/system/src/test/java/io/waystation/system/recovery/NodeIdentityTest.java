@@ -59,19 +59,15 @@ final class NodeIdentityTest {
         send(1_000);
 
         emptiedFirstNodeWaitsAndRejoins();
+        nodeThatFoundedASecondClusterIsRefusedUntilItIsReset();
         allNodesMove();
         copyOfANodeIsRefused();
         masterWithAWrongClockKeepsItsTimers();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"sync", "raft"})
-    void nodeThatFoundedASecondClusterIsRefusedUntilItIsReset(String strategy) throws Exception {
-        cluster.create(strategy);
-        cluster.awaitSuccess("n1", "topic", "create", TOPIC);
-        send(100);
+    private void nodeThatFoundedASecondClusterIsRefusedUntilItIsReset() throws Exception {
         cluster.kill(List.of("n1"));
-        Files.move(cluster.home("n1").resolve("data"), cluster.home("n1").resolve("lost"));
+        Files.move(cluster.home("n1").resolve("data"), cluster.home("n1").resolve("lost-again"));
         Files.delete(cluster.home("n1").resolve("etc/cluster.membership"));
         cluster.start("n1");
         cluster.awaitReady("n1");
