@@ -119,14 +119,15 @@ public final class OfflineRecovery implements QuorumRecovery {
 
     private static Set<NodeId> lost(Request request, ControllerState state) {
         Set<NodeId> known = RecoveryRules.voters(state);
-        Set<NodeId> lost = new TreeSet<>(request.lost().isEmpty() ? known : request.lost());
+        Set<NodeId> named = request.lost();
+        Set<NodeId> lost = new TreeSet<>(named == null ? known : named);
         known.addAll(state.topology().nodes().keySet());
         state.groups().values().forEach(group -> known.addAll(group.members()));
         known.remove(request.self());
         Check.input(
-                known.containsAll(request.lost()),
+                named == null || known.containsAll(named),
                 "--lost names %s, but the other nodes of this cluster are %s",
-                request.lost(),
+                lost,
                 known);
         lost.remove(request.self());
         return lost;

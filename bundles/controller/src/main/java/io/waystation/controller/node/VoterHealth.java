@@ -41,8 +41,8 @@ final class VoterHealth implements NodeAlarmSource {
         if (damage == null) {
             String message =
                     "The controller voter is damaged and has stopped. It is rebuilt automatically"
-                        + " when the other voters have a leader; if they cannot have one, run"
-                        + " 'waystation cluster recover'. Cause: ";
+                            + " when the other voters have a leader; if they cannot have one, run"
+                            + " 'waystation cluster recover --voters-only'. Cause: ";
             LOG.error("{}{}", message, cause);
             damage = alarm("VOTER_DAMAGED", message + cause);
         }
@@ -58,8 +58,8 @@ final class VoterHealth implements NodeAlarmSource {
                 "The controller state of this voter differs from that of "
                         + voters
                         + ". A voter that differs from a majority is rebuilt automatically. Start"
-                        + " all voters; if this alarm stays, run 'waystation cluster recover' on"
-                        + " the voter whose state is right";
+                        + " all voters; if this alarm stays, run 'waystation cluster recover"
+                        + " --voters-only' on the voter whose state is right";
         if (!voters.isEmpty() && disagreement == null) {
             LOG.error("{}", message);
         }
@@ -70,7 +70,7 @@ final class VoterHealth implements NodeAlarmSource {
         report(
                 "VOTER_REBUILT",
                 "The damaged controller voter is rebuilt from the others. Its old files are kept in"
-                    + " "
+                        + " "
                         + kept
                         + ". Check the disk");
     }
@@ -79,7 +79,7 @@ final class VoterHealth implements NodeAlarmSource {
         report(
                 "VOTER_SUPERSEDED",
                 "This node has returned with data from before a 'waystation cluster recover', and"
-                    + " now follows "
+                        + " now follows "
                         + leader
                         + ". Its old controller state is kept in "
                         + kept

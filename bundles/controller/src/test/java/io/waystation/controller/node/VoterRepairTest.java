@@ -183,7 +183,7 @@ final class VoterRepairTest {
                 survivor,
                 nodes.data(survivor),
                 NodesOfCluster.stores(),
-                Set.of(),
+                null,
                 Map.of("broker.strategy", "sync"),
                 System.currentTimeMillis());
     }

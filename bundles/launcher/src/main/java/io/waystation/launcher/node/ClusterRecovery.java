@@ -11,6 +11,8 @@ import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.recovery.QuorumRecovery;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -35,9 +37,10 @@ public record ClusterRecovery(Home home, Settings settings) {
     /**
      * Returns the plan, after carrying it out unless this is a dry run.
      *
-     * @param lost the nodes whose data is lost; if empty, all other voters
+     * @param lost the nodes whose replicas are lost; null for all other voters
      */
-    public QuorumRecovery.Plan run(Set<NodeId> lost, boolean isDryRun) throws IOException {
+    public QuorumRecovery.Plan run(@Nullable Set<NodeId> lost, boolean isDryRun)
+            throws IOException {
         new ClusterRestore(home).requireComplete();
         QuorumRecovery.Request request =
                 new QuorumRecovery.Request(

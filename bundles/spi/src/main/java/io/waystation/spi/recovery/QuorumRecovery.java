@@ -4,6 +4,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.store.GroupStoreProvider;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.io.IOException;
@@ -39,7 +40,7 @@ public interface QuorumRecovery {
     /**
      * The node to continue from.
      *
-     * @param lost the nodes whose data is lost; if empty, all other voters
+     * @param lost the nodes whose replicas are lost; null for all other voters
      * @param settings the node's settings, by key
      * @param timeMs the wall clock; of two recoveries, the later one prevails
      */
@@ -47,7 +48,7 @@ public interface QuorumRecovery {
             NodeId self,
             Path data,
             GroupStoreProvider stores,
-            Set<NodeId> lost,
+            @Nullable Set<NodeId> lost,
             Map<String, Object> settings,
             long timeMs) {}
 

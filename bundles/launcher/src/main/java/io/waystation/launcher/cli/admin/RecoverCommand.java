@@ -22,6 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
@@ -51,6 +53,11 @@ final class RecoverCommand implements Callable<Integer> {
             description = "The nodes that have lost their data. Default: all other voters.")
     private List<String> lost = new ArrayList<>();
 
+    @Option(
+            names = "--voters-only",
+            description = "Only the voters' files are lost or damaged; all replicas are intact.")
+    private boolean areReplicasIntact;
+
     @Option(names = "--dry-run", description = "Shows what is kept and what may be lost.")
     private boolean isDryRun;
 
@@ -65,6 +72,10 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (areReplicasIntact && !lost.isEmpty()) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), "--voters-only excludes --lost");
+        }
         Home home = GlobalOptions.of(spec).home().requireAccess();
         Settings settings = Settings.load(home.settings(), overrides.overrides());
         if (((String[]) settings.value("cluster.nodes")).length == 0
@@ -86,7 +97,7 @@ final class RecoverCommand implements Callable<Integer> {
         if (!isPreview) {
             err().println(
                             "Recovered. Start this node, then the others; they become voters and"
-                                + " replicas again. Then run 'waystation cluster check'.");
+                                    + " replicas again. Then run 'waystation cluster check'.");
         } else if (!isDryRun) {
             throw new StartException(
                     "Nothing was changed. If the lost nodes still have their data, start them"
@@ -99,8 +110,9 @@ final class RecoverCommand implements Callable<Integer> {
             throws IOException {
         NativeLibraries.chooseDirectory(home.container());
         try {
+            Set<NodeId> named = lost.stream().map(NodeId::new).collect(Collectors.toSet());
             return new ClusterRecovery(home, settings)
-                    .run(lost.stream().map(NodeId::new).collect(Collectors.toSet()), isPreview);
+                    .run(named.isEmpty() && !areReplicasIntact ? null : named, isPreview);
         } finally {
             NativeLibraries.cleanUp();
         }
