@@ -90,13 +90,19 @@
       <version>1.0.0</version>
       <scope>test</scope>
     </dependency>
+    <!-- Their own classes alone, for the check of the layers. -->
     <dependency>
       <groupId>io.waystation</groupId>
       <artifactId>waystation-management</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
-    <!-- Its own classes alone, for the check of the layers. -->
     <dependency>
       <groupId>io.waystation</groupId>
       <artifactId>waystation-webapp</artifactId>

@@ -25,9 +25,10 @@ class RandomAccidentsTest {
 
     @TempDir private Path directory;
 
+    /** Seed 1 rolls the master's disk back during a power cut; 593 restores a primary site. */
     @TestFactory
     Stream<DynamicTest> shortSeeds() {
-        return run(generate(seeds("338,383")));
+        return run(generate(seeds("1,593")));
     }
 
     @TestFactory
@@ -36,7 +37,7 @@ class RandomAccidentsTest {
     Stream<DynamicTest> selectedSeeds() {
         String written = System.getProperty("accidents.scenario");
         if (written == null) {
-            return run(generate(seeds(System.getProperty("accidents.seeds", "7,25"))));
+            return run(generate(seeds(System.getProperty("accidents.seeds", "1-28,144,574,727"))));
         }
         Map<String, Scenario> scenarios = new LinkedHashMap<>();
         for (String text : written.split(";", -1)) {
