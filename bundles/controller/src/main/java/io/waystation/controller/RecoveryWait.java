@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +41,7 @@ public final class RecoveryWait {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryWait.class);
 
     private final long waitNs;
+    private final LongSupplier wallMs;
     private final Map<GroupName, Delay> delays = new HashMap<>();
 
     /** The election that ends a term has been delayed since this monotonic time. */
@@ -56,8 +58,10 @@ public final class RecoveryWait {
 
     /**
      * @param waitNs how long to wait for missing in-sync replicas after the last one has reported
+     * @param wallMs supplies the time in milliseconds since 1970
      */
-    public RecoveryWait(long waitNs) {
+    public RecoveryWait(long waitNs, LongSupplier wallMs) {
+        this.wallMs = wallMs;
         this.waitNs = waitNs;
     }
 
@@ -146,7 +150,7 @@ public final class RecoveryWait {
     }
 
     /** A missing replica may have terms that a rolled-back controller has forgotten. */
-    private static Elect skipTerms(GroupRecord group, Elect elect, Heard heard) {
+    private Elect skipTerms(GroupRecord group, Elect elect, Heard heard) {
         if (heard.ends().keySet().containsAll(group.members())) {
             return elect;
         }
@@ -156,7 +160,7 @@ public final class RecoveryWait {
                 elect.candidate(),
                 (node, end) -> {
                     Term last = end.term().compareTo(group.term()) > 0 ? end.term() : group.term();
-                    return new LogEnd(end.index(), last.skip(), end.position());
+                    return new LogEnd(end.index(), last.skip(wallMs.getAsLong()), end.position());
                 });
         return new Elect(
                 elect.group(), elect.expectedVersion(), elect.candidate(), ends, elect.isUnclean());

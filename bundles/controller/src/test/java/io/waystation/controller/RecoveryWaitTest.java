@@ -29,10 +29,11 @@ import java.util.Set;
 /** Elections among restarted replicas. The nodes a, b and c are also the voters. */
 class RecoveryWaitTest {
     private static final long WAIT_NS = 1_000;
+    private static final long WALL_MS = 1_800_000_000_000L;
     private static final Term TERM = Term.of(0, 0, 1);
 
     private final GroupFixture group = GroupFixture.running();
-    private final RecoveryWait wait = new RecoveryWait(WAIT_NS);
+    private final RecoveryWait wait = new RecoveryWait(WAIT_NS, () -> WALL_MS);
     private final Map<NodeId, LogEnd> ends = new HashMap<>();
     private final Map<NodeId, Long> unverified = new HashMap<>();
     private final Set<NodeId> unavailable = new HashSet<>();
@@ -76,6 +77,17 @@ class RecoveryWaitTest {
 
         assertEquals(B, elect(500 + WAIT_NS));
         assertTrue(group.group().term().hasSkippedSince(TERM));
+    }
+
+    @Test
+    void skipsBeyondAnEarlierSkipThatWasForgotten() {
+        Term forgotten = TERM.skip(WALL_MS - 30_000).next();
+        restart(A, 10, 0);
+        restart(B, 10, 0);
+
+        elect(WAIT_NS);
+
+        assertTrue(group.group().term().hasSkippedSince(forgotten));
     }
 
     @Test

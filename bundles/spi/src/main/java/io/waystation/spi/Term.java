@@ -12,7 +12,8 @@ public record Term(long value) implements Comparable<Term> {
 
     private static final int PROMOTION_MAX = 0x7FFF;
     private static final int GENERATION_MAX = 0xFFFF;
-    private static final int SKIPPED_NUMBERS = 1_000;
+    private static final int SKIPPED_NUMBERS = 32;
+    private static final long START_OF_2025_S = 1_735_689_600;
 
     public Term {
         Check.that(value >= 0, "negative term %s", value);
@@ -55,10 +56,14 @@ public record Term(long value) implements Comparable<Term> {
 
     /**
      * Returns the term from which an election continues if it is held without a replica that may
-     * know later terms than this one, so that none of those is used twice.
+     * know later terms than this one, so that none of those is used twice. The number is at least
+     * the seconds since 2025, because the forgotten terms may include an earlier skip.
+     *
+     * @param wallMs the time in milliseconds since 1970
      */
-    public Term skip() {
-        return of(promotion(), generation(), number() + SKIPPED_NUMBERS);
+    public Term skip(long wallMs) {
+        long seconds = Math.min(wallMs / 1_000 - START_OF_2025_S, Integer.MAX_VALUE);
+        return of(promotion(), generation(), Math.max(number() + SKIPPED_NUMBERS, seconds));
     }
 
     /** Returns whether an election has {@linkplain #skip skipped} terms since an earlier one. */

@@ -86,7 +86,7 @@ final class LeadingVoter {
         this.promises = promises;
         this.witness = witness;
         this.members = new GroupMembers(ports, heard);
-        this.recovery = new RecoveryWait(options.recoveryWaitNs());
+        this.recovery = new RecoveryWait(options.recoveryWaitNs(), ports::wallMs);
         this.state = state;
     }
 

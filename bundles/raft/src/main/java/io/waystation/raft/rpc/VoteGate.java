@@ -189,7 +189,7 @@ public final class VoteGate {
     }
 
     private void giveUp(Set<NodeId> others, long term) {
-        skippedTerm = new Term(term).skip().value();
+        skippedTerm = new Term(term).skip(System.currentTimeMillis()).value();
         others.stream().filter(node -> !contacted.contains(node)).forEach(missing::add);
         LOG.warn(
                 "Raft group {}: no leader was elected within controller.recoveryWaitMs after a"

@@ -73,7 +73,8 @@ final class OneVoter implements AutoCloseable {
 
     private final ElectionWatch watch = new ElectionWatch(1);
     private RecoveryWait recovery =
-            new RecoveryWait(TimeUnit.MILLISECONDS.toNanos(RECOVERY_WAIT_MS));
+            new RecoveryWait(
+                    TimeUnit.MILLISECONDS.toNanos(RECOVERY_WAIT_MS), System::currentTimeMillis);
     private final Set<NodeId> cutOff = new HashSet<>();
     private final Map<NodeId, Life> lives = new HashMap<>();
     private final Map<NodeId, SelfElectedReplica> selfElected = new ConcurrentHashMap<>();
@@ -299,7 +300,12 @@ final class OneVoter implements AutoCloseable {
 
     /** Sets {@code controller.recoveryWaitMs}. */
     void recoveryWaitMs(long waitMs) {
-        thread.execute(() -> recovery = new RecoveryWait(TimeUnit.MILLISECONDS.toNanos(waitMs)));
+        thread.execute(
+                () ->
+                        recovery =
+                                new RecoveryWait(
+                                        TimeUnit.MILLISECONDS.toNanos(waitMs),
+                                        System::currentTimeMillis));
     }
 
     /** Whoever is elected keeps its office however late its first beat comes. */
