@@ -1,0 +1,178 @@
+package io.waystation.system.recovery;
+
+import static io.waystation.system.drill.ThreeNodes.GROUP;
+import static io.waystation.system.drill.ThreeNodes.LIMIT;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.client.Message;
+import io.waystation.client.Producer;
+import io.waystation.client.ProducerOptions;
+import io.waystation.client.PullResult;
+import io.waystation.client.Puller;
+import io.waystation.client.SendReceipt;
+import io.waystation.client.Waystation;
+import io.waystation.client.WaystationException;
+import io.waystation.system.drill.ThreeNodes;
+import io.waystation.wire.body.MessageQueue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Damaged files on real nodes cost no message and need no operator. */
+@DisabledIfSystemProperty(named = "server", matches = "rocketmq", disabledReason = "own formats")
+@Tag("full")
+@Tag("recovery")
+final class DamagedDiskTest {
+    private static final String TOPIC = "Damaged";
+    private static final int MESSAGES = 8_000;
+    private static final int PAGE_BYTES = 4096;
+    private static final String PADDING = "x".repeat(1000);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    void aFlippedBitAZeroedPageAndALostJournalAreRepaired(String strategy) throws Exception {
+        Map<String, String> smallFiles =
+                Map.of("store.segment.bytes", "1048576", "store.lmdb.bytes", "262144");
+        try (ThreeNodes nodes = new ThreeNodes(strategy, smallFiles)) {
+            nodes.start();
+            send(nodes);
+            String master = nodes.master();
+            List<String> slaves =
+                    ThreeNodes.NAMES.stream().filter(node -> !node.equals(master)).toList();
+
+            nodes.await("the message in a sealed segment", () -> flipBit(nodes, master));
+            assertEquals(MESSAGES, read(nodes));
+            awaitRepair(nodes, master);
+            assertNotEquals(master, nodes.master());
+
+            // At the latest, the scrub finds it a minute after the start.
+            String zeroed = slaves.getFirst();
+            nodes.cluster().stop(zeroed);
+            zeroALeaf(sealedFiles(nodes, zeroed).getFirst());
+            nodes.cluster().start(List.of(zeroed), LIMIT);
+            awaitRepair(nodes, zeroed);
+
+            String unopened = slaves.getLast();
+            nodes.cluster().kill(unopened);
+            Files.delete(groups(nodes, unopened).resolve(GROUP + "/journal/journal.start"));
+            nodes.cluster().start(List.of(unopened), LIMIT);
+            awaitRepair(nodes, unopened);
+            assertEquals(MESSAGES, read(nodes));
+        }
+    }
+
+    private static void send(ThreeNodes nodes) {
+        ProducerOptions options = ProducerOptions.group("P").timeoutMs((int) LIMIT.toMillis());
+        try (Waystation client = nodes.connect();
+                Producer producer = client.producer(options)) {
+            List<CompletableFuture<SendReceipt>> sends =
+                    IntStream.range(0, MESSAGES)
+                            .mapToObj(i -> producer.sendAsync(Message.of(TOPIC, body(i))))
+                            .toList();
+            sends.forEach(CompletableFuture::join);
+        }
+    }
+
+    private static String body(int message) {
+        return "message " + message + PADDING;
+    }
+
+    /** Returns the number of distinct messages; repeats a failed pull, as a consumer does. */
+    private static int read(ThreeNodes nodes) throws Exception {
+        Set<String> bodies = new HashSet<>();
+        try (Waystation client = nodes.connect()) {
+            Puller puller = client.puller("C");
+            for (MessageQueue queue : puller.queues(TOPIC)) {
+                long end = puller.maxOffset(queue);
+                long[] offset = {0};
+                nodes.await(
+                        "the end of " + queue,
+                        () -> {
+                            try {
+                                PullResult result = puller.pull(queue, offset[0], "*", 1_000, 0);
+                                result.messages().forEach(message -> bodies.add(message.text()));
+                                offset[0] = result.nextOffset();
+                            } catch (WaystationException damagedOrMoving) {
+                                return false;
+                            }
+                            return offset[0] >= end;
+                        });
+            }
+        }
+        return bodies.size();
+    }
+
+    private static void awaitRepair(ThreeNodes nodes, String node) throws Exception {
+        Path retained = groups(nodes, node).resolve(GROUP + ".damaged-1");
+        nodes.await("the rebuild of " + node, () -> Files.exists(retained));
+        nodes.cluster().awaitInSync(LIMIT);
+        StringBuilder logs = new StringBuilder();
+        for (String each : ThreeNodes.NAMES) {
+            logs.append(Files.readString(nodes.home(each).resolve("log/waystation.log")));
+        }
+        assertTrue(logs.indexOf("REPLICA_DAMAGED: The replica on node " + node) >= 0);
+    }
+
+    private static Path groups(ThreeNodes nodes, String node) {
+        return nodes.home(node).resolve("data/groups");
+    }
+
+    private static List<Path> sealedFiles(ThreeNodes nodes, String node) throws IOException {
+        try (Stream<Path> all = Files.list(groups(nodes, node).resolve(GROUP + "/segments"))) {
+            return all.filter(segment -> Files.exists(segment.resolve("sealed")))
+                    .map(segment -> segment.resolve("data.mdb"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static boolean flipBit(ThreeNodes nodes, String node) throws IOException {
+        for (Path file : sealedFiles(nodes, node)) {
+            int at = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(body(768));
+            if (at >= 0) {
+                overwrite(file, at, new byte[] {'m' ^ 1});
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Follows the newest commit's root to its last leaf, which lists chunks of records. */
+    private static void zeroALeaf(Path file) throws IOException {
+        ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
+        int meta = all.getLong(144) > all.getLong(PAGE_BYTES + 144) ? 0 : PAGE_BYTES;
+        int at = all.getInt(meta + 128) * PAGE_BYTES;
+        while (all.getShort(at + 10) == 1) {
+            int lastNode = all.getShort(at + all.getShort(at + 12) - 2);
+            at = all.getInt(at + lastNode) * PAGE_BYTES;
+        }
+        overwrite(file, at, new byte[PAGE_BYTES]);
+    }
+
+    private static void overwrite(Path file, long offset, byte[] bytes) throws IOException {
+        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+            out.seek(offset);
+            out.write(bytes);
+        }
+    }
+}
