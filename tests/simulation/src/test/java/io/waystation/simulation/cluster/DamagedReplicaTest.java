@@ -61,6 +61,7 @@ class DamagedReplicaTest {
     }
 
     @Test
+    @Tag("full")
     void aReaderGetsEverythingAfterABitFlipsOnTheMaster() throws Exception {
         readerFindsDamage("sync");
     }

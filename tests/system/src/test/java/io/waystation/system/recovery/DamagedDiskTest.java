@@ -50,7 +50,7 @@ final class DamagedDiskTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sync", "raft"})
-    void aFlippedBitAZeroedPageAndALostJournalAreRepaired(String strategy) throws Exception {
+    void aLostJournalAFlippedBitAndAZeroedPageAreRepaired(String strategy) throws Exception {
         Map<String, String> smallFiles =
                 Map.of("store.segment.bytes", "1048576", "store.lmdb.bytes", "262144");
         try (ThreeNodes nodes = new ThreeNodes(strategy, smallFiles)) {
@@ -60,6 +60,13 @@ final class DamagedDiskTest {
             List<String> slaves =
                     ThreeNodes.NAMES.stream().filter(node -> !node.equals(master)).toList();
 
+            String unopened = slaves.getLast();
+            nodes.cluster().kill(unopened);
+            Files.delete(groups(nodes, unopened).resolve(GROUP + "/journal/journal.start"));
+            nodes.cluster().start(List.of(unopened), LIMIT);
+            awaitRepair(nodes, unopened);
+
+            nodes.cluster().handOver(GROUP, master, LIMIT);
             nodes.await("the message in a sealed segment", () -> flipBit(nodes, master));
             assertEquals(MESSAGES, read(nodes));
             awaitRepair(nodes, master);
@@ -72,11 +79,6 @@ final class DamagedDiskTest {
             nodes.cluster().start(List.of(zeroed), LIMIT);
             awaitRepair(nodes, zeroed);
 
-            String unopened = slaves.getLast();
-            nodes.cluster().kill(unopened);
-            Files.delete(groups(nodes, unopened).resolve(GROUP + "/journal/journal.start"));
-            nodes.cluster().start(List.of(unopened), LIMIT);
-            awaitRepair(nodes, unopened);
             assertEquals(MESSAGES, read(nodes));
         }
     }

@@ -46,6 +46,7 @@ final class DivergenceRepair {
 
     private int rounds;
     private int sourcelessRounds;
+    private int roundsWithoutThisReplica;
     private boolean isQuarantined;
     private volatile boolean isStopped;
 
@@ -131,9 +132,12 @@ final class DivergenceRepair {
         sources.removeIf(node -> !peers.containsKey(node) || !health.isHealthy(node));
         NodeId master = find(peers, Response::isFromMaster);
         sourcelessRounds = sources.isEmpty() ? sourcelessRounds + 1 : 0;
+        // A master that lasts proves that the group has a quorum without this replica.
+        roundsWithoutThisReplica =
+                isStopped && !sources.isEmpty() ? roundsWithoutThisReplica + 1 : 0;
         if (sourcelessRounds == SOURCELESS_ROUNDS_MAX) {
             rebuilds.abandon();
-        } else if (isStopped && !sources.isEmpty()) {
+        } else if (roundsWithoutThisReplica >= SETTLING_ROUNDS) {
             rebuilds.rebuildDamaged(
                     master != null && sources.contains(master)
                             ? master
