@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.store.GroupStore;
@@ -77,6 +78,29 @@ final class DamageTest {
             refuses(() -> store.log().read(HIT + 1));
             assertEquals(MESSAGES - HIT - 1, Reads.queue(store, QUEUE, HIT + 1).size());
             assertEquals(MESSAGES, Reads.queue(store, OTHER, 0).size());
+        }
+    }
+
+    @Test
+    void everyKindOfReadRecordsTheDamage() throws IOException {
+        flip(body(HIT).getBytes(StandardCharsets.UTF_8), 9);
+        try (GroupStore store = open()) {
+            assertTrue(store.damage().isEmpty());
+            List<Executable> reads =
+                    List.of(
+                            () -> Reads.queue(store, QUEUE, HIT),
+                            () -> Reads.at(store, positions.get(HIT)),
+                            () ->
+                                    store.finder()
+                                            .entryAt(
+                                                    positions.get(HIT),
+                                                    EntryKind.MESSAGE,
+                                                    body -> {}),
+                            () -> store.log().read(HIT + 1));
+            for (int i = 0; i < reads.size(); i++) {
+                refuses(reads.get(i));
+                assertEquals(i + 1, store.damage().orElseThrow().failedReads());
+            }
         }
     }
 

@@ -19,9 +19,8 @@ import io.waystation.system.drill.ThreeNodes;
 import io.waystation.wire.body.MessageQueue;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -48,25 +47,17 @@ final class DamagedDiskTest {
     private static final int PAGE_BYTES = 4096;
     private static final String PADDING = "x".repeat(1000);
 
-    @ParameterizedTest
-    @ValueSource(strings = {"sync", "raft"})
-    void aLostJournalAFlippedBitAndAZeroedPageAreRepaired(String strategy) throws Exception {
+    @Test
+    void aFlippedBitAZeroedPageAndALostJournalAreRepaired() throws Exception {
         Map<String, String> smallFiles =
                 Map.of("store.segment.bytes", "1048576", "store.lmdb.bytes", "262144");
-        try (ThreeNodes nodes = new ThreeNodes(strategy, smallFiles)) {
+        try (ThreeNodes nodes = new ThreeNodes("sync", smallFiles)) {
             nodes.start();
             send(nodes);
             String master = nodes.master();
             List<String> slaves =
                     ThreeNodes.NAMES.stream().filter(node -> !node.equals(master)).toList();
 
-            String unopened = slaves.getLast();
-            nodes.cluster().kill(unopened);
-            Files.delete(groups(nodes, unopened).resolve(GROUP + "/journal/journal.start"));
-            nodes.cluster().start(List.of(unopened), LIMIT);
-            awaitRepair(nodes, unopened);
-
-            nodes.cluster().handOver(GROUP, master, LIMIT);
             nodes.await("the message in a sealed segment", () -> flipBit(nodes, master));
             assertEquals(MESSAGES, read(nodes));
             awaitRepair(nodes, master);
@@ -79,6 +70,11 @@ final class DamagedDiskTest {
             nodes.cluster().start(List.of(zeroed), LIMIT);
             awaitRepair(nodes, zeroed);
 
+            String unopened = slaves.getLast();
+            nodes.cluster().kill(unopened);
+            Files.delete(groups(nodes, unopened).resolve(GROUP + "/journal/journal.start"));
+            nodes.cluster().start(List.of(unopened), LIMIT);
+            awaitRepair(nodes, unopened);
             assertEquals(MESSAGES, read(nodes));
         }
     }

@@ -9,7 +9,8 @@ import io.waystation.spi.store.StoreDamage;
 public final class DamageAlarm {
     private static final String REPLICATED =
             "It is rebuilt as soon as minInSync other replicas are in sync and one of them is"
-                    + " healthy; until then, start or add replicas.";
+                    + " healthy; until then, start or add replicas. If no healthy replica exists,"
+                    + " run 'waystation backup restore'.";
     private static final String STANDALONE =
             "The rest is still served. The group has no other replica: to recover the damaged"
                     + " part, run 'waystation backup restore'.";
