@@ -80,6 +80,8 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
             ReplicaAlarms alarms) {
         ClusterClock clock = new ClusterClock(machine, transport, environment, alarms);
         clock.channel = transport.open(CHANNEL, clock.new Listener());
+        // Peers that connected before the channel was assigned have not been asked yet.
+        transport.nodes().forEach(clock::request);
         clock.executor.execute(clock::tick);
         return clock;
     }

@@ -1,5 +1,6 @@
 package io.waystation.simulation.accident;
 
+import io.waystation.simulation.embedded.DiskImage;
 import static io.waystation.simulation.accident.Deployment.GROUP;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -130,6 +131,47 @@ final class IdentityAccidentsTest {
             await(() -> isAcknowledged(Message.of(TOPIC, "second")));
             await(() -> read().equals(Set.of("second")));
             await(() -> first.api().get("/quarantine").toString().contains(GROUP + ".removed-1"));
+        }
+    }
+
+    @Test
+    void secondClusterIsRefusedUntilItsNodeIsReset() throws Exception {
+        try (Deployment cluster = deploy("GROWN sync")) {
+            EmbeddedNode first = cluster.node("n1");
+            start(cluster, NODES);
+            await(() -> isRepaired(first));
+            await(() -> isAcknowledged(Message.of(TOPIC, "first")));
+            first.stop();
+            DiskImage.delete(first.data());
+            Files.createDirectory(first.data());
+            Files.delete(directory.resolve("n1/etc/cluster.membership"));
+
+            start(cluster, List.of("n1"));
+            await(() -> check(first).contains("FOREIGN_CLUSTER"));
+            await(() -> check(cluster.node("n2")).contains("FOREIGN_CLUSTER"));
+            first.stop();
+            first.execute("node", "reset", "--yes");
+            start(cluster, List.of("n1"));
+
+            await(() -> becomesMaster(first));
+            await(() -> isAcknowledged(Message.of(TOPIC, "second")));
+            assertEquals(Set.of("first", "second"), read());
+        }
+    }
+
+    private static boolean isRepaired(EmbeddedNode node) {
+        try {
+            return node.api().post("/cluster/repair", Map.of()).path("steps").isEmpty();
+        } catch (NodeApi.Refused notYet) {
+            return false;
+        }
+    }
+
+    private static String check(EmbeddedNode node) {
+        try {
+            return node.api().get("/cluster/check").toString();
+        } catch (NodeApi.Refused noLeader) {
+            return "";
         }
     }
 
