@@ -1,6 +1,5 @@
 package io.waystation.simulation.accident;
 
-import io.waystation.simulation.embedded.DiskImage;
 import static io.waystation.simulation.accident.Deployment.GROUP;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,6 +15,7 @@ import io.waystation.client.PullResult;
 import io.waystation.client.Puller;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.simulation.embedded.DiskImage;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.wire.body.MessageQueue;
