@@ -170,6 +170,40 @@ class LostRetryTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    void aConsumerAtTheFirstOfTwoGapsReadsTheMessagesBetweenThem() throws Exception {
+        Path home = directory.resolve("original");
+        for (int gaps = 0; gaps < 2; gaps++) {
+            Path backup = directory.resolve("backup-" + gaps);
+            try (ThreeBrokers brokers = new ThreeBrokers(home, AsyncStrategy::new);
+                    Waystation tools = connect(brokers.nameServer.endpoint())) {
+                new GroupOperator(brokers).send(TOPIC, "m", 20);
+                if (gaps == 0) {
+                    tools.puller("C").commit(QUEUE, 20);
+                }
+                brokers.awaitEqual();
+                brokers.broker(brokers.awaitSettled())
+                        .maintenance()
+                        .backup(backup, null, (_, _) -> {});
+            }
+            home = directory.resolve("restored-" + gaps);
+            for (NodeId node : ThreeBrokers.NODES) {
+                RestorePoint.endOf(Backup.in(backup).getFirst())
+                        .restoreTo(home.resolve(node.value()).resolve("g1"), false, 1_000_000);
+            }
+        }
+        try (ThreeBrokers brokers = new ThreeBrokers(home, AsyncStrategy::new);
+                RawClient consumer =
+                        new RawClient(brokers.broker(brokers.awaitSettled()).endpoint())) {
+            long gapEnd =
+                    Long.parseLong(consumer.call(pull(20, 20)).requiredText("nextBeginOffset"));
+            assertEquals(ResponseCode.SUCCESS, consumer.code(pull(gapEnd, 20)));
+            assertEquals(ResponseCode.SUCCESS, consumer.code(pull(gapEnd + 10, 20)));
+            assertEquals(ResponseCode.SUCCESS, consumer.code(commit(gapEnd + 20)));
+        }
+    }
+
     private static Waystation connect(String nameServers) {
         return Waystation.connect(ClientOptions.of(nameServers).routeRefreshMs(200));
     }

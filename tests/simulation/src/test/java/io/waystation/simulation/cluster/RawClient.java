@@ -238,7 +238,7 @@ public final class RawClient implements AutoCloseable {
                 .add("expressionType", "TAG");
     }
 
-    private RemotingCommand call(RemotingCommand request) throws Exception {
+    RemotingCommand call(RemotingCommand request) throws Exception {
         return channel.call(request, timeoutMs).get(timeoutMs, TimeUnit.MILLISECONDS);
     }
 

@@ -134,7 +134,12 @@ public final class RedeliveryGuard {
     /** Records that a pull was answered with the messages of a range of offsets. */
     public void delivered(String group, long queue, long from, long next) {
         Backlog backlog = backlogs.isEmpty() ? null : backlogs.get(new Key(group, queue));
-        if (backlog != null && from <= position(backlog, group, queue)) {
+        if (backlog == null || backlog.delivered.get() >= backlog.gap.start()) {
+            return;
+        }
+        long position = position(backlog, group, queue);
+        // A pull at an earlier gap continues behind it without a break.
+        if (from <= position || from <= skipGap(queue, position)) {
             backlog.delivered.accumulateAndGet(next, Math::max);
         }
     }
