@@ -25,6 +25,7 @@ final class CopyVerifier {
     private final LongSupplier clockNs;
     private @Nullable StoreScrub unfinished;
     private long pausedNs;
+    private boolean hasFinishedLate;
 
     CopyVerifier(GroupStore store, LongSupplier clockNs) {
         this.store = store;
@@ -39,9 +40,16 @@ final class CopyVerifier {
             throw new StoreDamagedException(Category.ERROR, known.problem());
         }
         long startNs = clockNs.getAsLong();
-        StoreScrub pass =
-                unfinished != null && startNs - pausedNs < ATTEMPT_NS ? unfinished : store.scrub();
+        boolean isRecent = startNs - pausedNs < ATTEMPT_NS;
+        if (hasFinishedLate && isRecent) {
+            // The peer may have abandoned the request that finished the pass.
+            return;
+        }
+        StoreScrub resumed = isRecent ? unfinished : null;
+        StoreScrub pass = resumed != null ? resumed : store.scrub();
         unfinished = null;
+        hasFinishedLate = false;
+        pausedNs = startNs;
         while (pass.step() != StoreScrub.DONE) {
             pausedNs = clockNs.getAsLong();
             if (pausedNs - startNs >= ATTEMPT_NS) {
@@ -49,5 +57,6 @@ final class CopyVerifier {
                 throw new WaystationException(Category.RETRY, "The store is still being verified");
             }
         }
+        hasFinishedLate = resumed != null;
     }
 }

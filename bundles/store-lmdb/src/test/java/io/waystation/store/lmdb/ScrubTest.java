@@ -84,6 +84,8 @@ final class ScrubTest {
                 }
             }
             assertTrue(attempts > 1);
+            // The request that finished the pass may be one that its sender has abandoned.
+            verifier.verify();
         }
     }
 
