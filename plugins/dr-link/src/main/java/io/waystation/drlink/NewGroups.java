@@ -3,6 +3,7 @@ package io.waystation.drlink;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 
@@ -10,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -36,7 +38,8 @@ final class NewGroups {
                 || (own.role() == SiteRole.UNLINKED && options.witness() == null)
                 || context.lastKnownPeer().isPresent()
                 || context.topology().silenceNs(options.peerSite()) <= options.limits().leaseNs()
-                || !isPrimaryOfAllLinkedGroups()) {
+                || !isPrimaryOfAllLinkedGroups()
+                || (options.witness() == null && !isOtherSiteDeclaredLost())) {
             return;
         }
         Check.input(
@@ -59,17 +62,31 @@ final class NewGroups {
 
     /** Returns whether this site has linked groups and is the primary of each. */
     boolean isPrimaryOfAllLinkedGroups() {
-        Topology topology = context.topology();
-        List<Sighting> linked =
-                topology.groups().stream()
-                        .flatMap(
-                                group ->
-                                        topology
-                                                .lastKnown(context.options().site(), group)
-                                                .stream())
-                        .filter(replica -> replica.status().epoch().isLinked())
-                        .toList();
+        List<Sighting> linked = linkedGroupsAt(context.options().site());
         return !linked.isEmpty() && linked.stream().allMatch(Sighting::isPrimary);
+    }
+
+    /**
+     * Returns whether all linked groups have failed over, and the other site has not followed
+     * since. Without a witness, silence alone may be a cut link, behind which that site creates the
+     * group too.
+     */
+    private boolean isOtherSiteDeclaredLost() {
+        List<SiteEpoch> own = epochsAt(context.options().site());
+        return own.stream().allMatch(epoch -> epoch.forkPosition() < epoch.position())
+                && Collections.disjoint(own, epochsAt(context.options().peerSite()));
+    }
+
+    private List<SiteEpoch> epochsAt(String site) {
+        return linkedGroupsAt(site).stream().map(replica -> replica.status().epoch()).toList();
+    }
+
+    private List<Sighting> linkedGroupsAt(String site) {
+        Topology topology = context.topology();
+        return topology.groups().stream()
+                .flatMap(group -> topology.lastKnown(site, group).stream())
+                .filter(replica -> replica.status().epoch().isLinked())
+                .toList();
     }
 
     /** Returns the id for an unlinked log: the one that the witness knows, or else a new one. */
