@@ -6,6 +6,7 @@ import io.waystation.replication.masterslave.Message.Offer;
 import io.waystation.replication.masterslave.Message.Probe;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.replication.RecoveryAlarms;
@@ -30,7 +31,7 @@ final class LateReplicas {
     /** How long a restarted master waits for connected replicas before it writes. */
     private static final long START_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How long a replica gets offers instead of probes; earlier releases do not respond. */
+    /** How long a replica gets offers instead of probes. */
     private static final long OFFER_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long YIELD_NS = TimeUnit.SECONDS.toNanos(5);
@@ -105,7 +106,13 @@ final class LateReplicas {
                 before != null && before.registration() == hello.registration()
                         ? before.firstNs()
                         : nowNs();
-        Offer offer = nowNs() - firstNs < OFFER_NS ? offer(hello, probe) : null;
+        // An in-sync replica has no committed record that a verified master lacks.
+        boolean mayBeAhead = !log.isVerified() || !inSync.contains(follower.node());
+        boolean canDecode = context.environment().features().isEnabled(FeatureLevel.V3);
+        Offer offer =
+                mayBeAhead && canDecode && nowNs() - firstNs < OFFER_NS
+                        ? offer(hello, probe)
+                        : null;
         if (offer != null) {
             offers.put(follower.node(), new Offered(offer, hello.registration(), firstNs));
         }

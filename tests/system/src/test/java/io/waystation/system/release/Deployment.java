@@ -39,9 +39,6 @@ final class Deployment implements AutoCloseable {
                     "not understood|this version does not know|newer release|dropped a"
                             + " message|(message|command|record) of (version|kind)");
 
-    /** Earlier releases drop a master's offer to hand over, and the master then sends a probe. */
-    private static final String IGNORED_OFFER = ": A message of kind 7. ";
-
     /** Fixtures must open on any later day, so nothing in them may expire. */
     private static final Map<String, String> SETTINGS =
             Map.of(
@@ -174,12 +171,7 @@ final class Deployment implements AutoCloseable {
 
     void assertNothingWasUndecodable() throws IOException {
         for (String node : nodes()) {
-            assertEquals(
-                    List.of(),
-                    log(node).stream()
-                            .filter(UNDECODABLE.asPredicate())
-                            .filter(line -> !line.contains(IGNORED_OFFER))
-                            .toList());
+            assertEquals(List.of(), log(node).stream().filter(UNDECODABLE.asPredicate()).toList());
         }
     }
 
