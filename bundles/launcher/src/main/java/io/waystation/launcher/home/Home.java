@@ -1,6 +1,7 @@
 package io.waystation.launcher.home;
 
 import io.waystation.launcher.host.FileErrors;
+import io.waystation.spi.access.ClientAccess;
 
 import java.io.IOException;
 import java.nio.file.AccessMode;
@@ -89,7 +90,9 @@ public record Home(Path root) {
             try (Stream<Path> defaults = Files.list(installation.etc())) {
                 for (Path source : defaults.filter(Files::isRegularFile).toList()) {
                     Path target = etc().resolve(source.getFileName());
-                    if (!Files.exists(target) && !target.endsWith(MEMBERSHIP_FILE)) {
+                    if (!Files.exists(target)
+                            && !target.endsWith(MEMBERSHIP_FILE)
+                            && !target.endsWith(ClientAccess.MARKER)) {
                         Files.copy(source, target);
                     }
                 }
