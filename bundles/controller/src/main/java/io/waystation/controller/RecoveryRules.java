@@ -183,6 +183,10 @@ public record RecoveryRules(
         if (survivors.stream().noneMatch(group::hasAll)) {
             return "all messages since the survivors fell out of sync";
         }
+        if (!commitsWholeLog(group)) {
+            return "the last messages of the lost master; those that a survivor has move to the"
+                       + " quarantine";
+        }
         boolean isAsync = group.options().getOrDefault("strategy", strategy(group)).equals(ASYNC);
         return isAsync && survivors.stream().noneMatch(node -> node.equals(group.master()))
                 ? "the last messages of the lost master"
