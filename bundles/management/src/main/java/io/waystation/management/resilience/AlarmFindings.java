@@ -16,6 +16,7 @@ import java.util.Set;
 final class AlarmFindings {
     private static final Set<String> ADVISORY =
             Set.of(
+                    "BACKUP_IN_DATA",
                     "BELOW_MIN_ZONES",
                     "DISK_PRESSURE",
                     "DR_FAILOVER",
