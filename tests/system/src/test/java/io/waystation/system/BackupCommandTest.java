@@ -15,6 +15,7 @@ import io.waystation.system.client.PullConsumer;
 import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.Received;
 import io.waystation.system.client.Sent;
+import io.waystation.system.drill.Runbook;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.MessageServer;
@@ -153,7 +154,7 @@ final class BackupCommandTest extends ClientTest {
         assertSays(1, file + " is corrupt", run("backup", "verify", to));
         assertSays(1, "is corrupt", run("backup", "restore", to, "--replace"));
         Files.write(file, intact);
-        assertEquals(0, run("backup", "restore", to, "--replace").code());
+        assertEquals(0, run(Runbook.command("only replica is damaged", to)).code());
         node.start();
         assertEquals(List.of("0"), Reading.bodies(readAll()));
     }

@@ -83,7 +83,7 @@ final class UncleanElectionTest {
         long lostMax = preview.path("lostMax").asLong();
         assertEquals(
                 left,
-                nodes.ask(WITNESS, "broker-group", "elect-unclean", ThreeNodes.GROUP, "--yes")
+                nodes.ask(WITNESS, Runbook.command("No in-sync replica", ThreeNodes.GROUP))
                         .get(0)
                         .path("master")
                         .asText());

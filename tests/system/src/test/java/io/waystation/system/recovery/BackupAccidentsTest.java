@@ -11,6 +11,7 @@ import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.spi.store.BackupSettings;
+import io.waystation.system.drill.Runbook;
 import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
@@ -108,7 +109,7 @@ final class BackupAccidentsTest {
         nodes.cluster().killAll();
         nodes.cluster().start(List.of("n1"), ThreeNodes.LIMIT);
         Path target = directory.resolve("backup");
-        Outcome created = nodes.tell("n1", "backup", "create", "--to=" + target);
+        Outcome created = nodes.tell("n1", Runbook.command("want a copy", target));
         expect(0, "Group g2 had no reachable master", created);
         expect(0, "The controller had no leader", created);
         assertFalse(created.err().contains("are missing"), created::err);

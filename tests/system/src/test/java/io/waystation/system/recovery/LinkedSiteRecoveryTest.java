@@ -3,6 +3,7 @@ package io.waystation.system.recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.system.drill.Runbook;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.drill.cluster.FreePorts;
@@ -53,7 +54,7 @@ final class LinkedSiteRecoveryTest {
             sites.cluster("restart a1");
             sites.cluster("restart b1");
             awaitDetail(sites, "Neither site is the primary");
-            sites.json("a1", "dr reseed --site b --group g1 --yes");
+            sites.json("a1", String.join(" ", Runbook.command("blocked", "b", "g1")));
 
             send(nameServers[0], "g1");
             sites.await("a1", "a", "mirroring");
@@ -82,7 +83,8 @@ final class LinkedSiteRecoveryTest {
             CommandLine.Outcome preview = sites.run("a1", "dr failover --to a");
             assertEquals(1, preview.code());
             assertTrue(preview.err().contains("lacks all that site b wrote"), preview::toString);
-            assertTrue(sites.json("a1", "dr failover --to a --yes").at("/0/changed").asBoolean());
+            String failover = String.join(" ", Runbook.command("DR_NO_PRIMARY", "a"));
+assertTrue(sites.json("a1", failover).at("/0/changed").asBoolean());
 
             send(nameServers[0], "g1");
         }

@@ -12,6 +12,7 @@ import io.waystation.client.PullResult;
 import io.waystation.client.Puller;
 import io.waystation.client.SendReceipt;
 import io.waystation.client.Waystation;
+import io.waystation.system.drill.Runbook;
 import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.release.ConsoleApi;
 import io.waystation.system.server.CommandLine;
@@ -76,7 +77,7 @@ final class LostQuorumTest {
             assertTrue(preview.err().contains("1 accounts"), preview::err);
             assertEquals(1, recover(nodes).code(), "--yes is missing");
             assertTrue(Files.notExists(nodes.home(SURVIVOR).resolve("data/controller.replaced-1")));
-            Outcome recovered = recover(nodes, "--yes");
+            Outcome recovered = nodes.tell(SURVIVOR, Runbook.command("Most voters"));
             assertEquals(0, recovered.code(), recovered::err);
             assertEquals(preview.out(), recovered.out());
             nodes.cluster().start(List.of(SURVIVOR), LIMIT);

@@ -18,6 +18,7 @@ import io.waystation.client.PullResult;
 import io.waystation.client.Puller;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.system.drill.Runbook;
 import io.waystation.system.server.CommandLine;
 import io.waystation.wire.body.MessageQueue;
 
@@ -77,7 +78,9 @@ final class NodeIdentityTest {
         assertEquals(3, cluster.tell("n1", "node", "reset", "--yes").code());
         cluster.kill(List.of("n1"));
         assertEquals(1, cluster.tell("n1", "node", "reset").code());
-        assertTrue(cluster.run("n1", "node", "reset", "--yes").contains(GROUP + ".removed-1"));
+        assertTrue(
+                cluster.run("n1", Runbook.command("FOREIGN_CLUSTER"))
+                        .contains(GROUP + ".removed-1"));
         cluster.start("n1");
 
         cluster.awaitHealthy();

@@ -10,6 +10,7 @@ import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
+import io.waystation.system.drill.Runbook;
 import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine.Outcome;
 
@@ -50,11 +51,12 @@ final class RetainedStoreTest {
             assertEquals(MESSAGES, Files.readAllLines(out.resolve("messages.jsonl")).size());
             assertEquals(
                     List.of("stored already"),
-                    nodes.ask("n2", "quarantine", "republish", ID).findValuesAsText("result"));
+                    nodes.ask("n2", Runbook.command("REPLICA_AHEAD", ID))
+                            .findValuesAsText("result"));
 
             Outcome elsewhere = nodes.tell("n1", "quarantine", "remove", "g1.removed-1", "--yes");
             assertEquals(1, elsewhere.code(), elsewhere::toString);
-            assertEquals(0, nodes.tell("n1", "quarantine", "remove", ID, "--yes").code());
+            assertEquals(0, nodes.tell("n1", Runbook.command("QUARANTINE_FULL", ID)).code());
             assertTrue(store(nodes).isMissingNode());
             assertFalse(Files.exists(nodes.home("n3").resolve("data/groups/g1.removed-1/state")));
             for (String tail : nodes.ask("n1", "quarantine", "list").findValuesAsText("id")) {

@@ -37,7 +37,9 @@ final class StalledDiskTest {
             nodes.start();
             String stalled = nodes.cluster().controllerLeader();
             String other = stalled.equals("n1") ? "n2" : "n1";
-            nodes.cluster().handOver(GROUP, stalled, ThreeNodes.LIMIT);
+            if (!nodes.master().equals(stalled)) {
+                nodes.cluster().handOver(GROUP, stalled, ThreeNodes.LIMIT);
+            }
             String nameServers = nodes.cluster().nameServers();
             try (AcknowledgedMessages messages = new AcknowledgedMessages(nameServers, "Orders")) {
                 messages.awaitMoreIn(GROUP);
