@@ -17,7 +17,6 @@ import io.waystation.system.client.Sent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -30,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Messages that are to be delivered later: by a delay level, at a time, or not at all. */
 final class DelayedDeliveryTest extends ClientTest {
-    private static final int LATE_MS_MAX = 1_000;
     private static final int ONE_SECOND = 1;
     private static final int FIVE_SECONDS = 2;
     private static final long LEVEL_1_MS = 1_000;
@@ -45,19 +43,15 @@ final class DelayedDeliveryTest extends ClientTest {
     private static final int ILLEGAL = 13;
     private static final int OVER = 604;
 
-    private final long stalledBeforeMs = Stalls.ms();
-
     /** Clients that can send a message for a time of its own. */
     @Target(ElementType.METHOD)
     @Retention(RetentionPolicy.RUNTIME)
     @ParameterizedTest(name = "{0}")
-    @EnumSource(
-            value = ClientVersion.class,
-            names = {"V5_5_0", "V5_5_0_BINARY"})
+    @WithClients({ClientVersion.V5_5_0, ClientVersion.V5_5_0_BINARY})
     @interface EachClientWithTimers {}
 
     @EachClient
-    void delayLevelsDeliverInTime(ClientVersion version) {
+    void delayLevelsDeliverWhenDue(ClientVersion version) {
         RocketClient client = connect(version);
         QueueRef queue = emptyQueue(client);
         Producer producer = client.producer("P-" + group);
@@ -66,15 +60,13 @@ final class DelayedDeliveryTest extends ClientTest {
                 Outgoing.of(topic, "level 2").tagged("A").with(Map.of("own", "property"));
         Sent second = producer.send(message.delayed(FIVE_SECONDS), queue);
         Sent first = producer.send(Outgoing.of(topic, "level 1").delayed(ONE_SECOND), queue);
-        long answeredMs = System.currentTimeMillis();
         assertTrue(first.ok() && second.ok());
 
         List<Received> received = awaitQueue(client, queue, 2);
         assertEquals(2, received.size());
-        assertDelivered(
-                withBody(received, "level 1"), sentMs + LEVEL_1_MS, answeredMs + LEVEL_1_MS);
+        assertNotEarly(withBody(received, "level 1"), sentMs + LEVEL_1_MS);
         Received later = withBody(received, "level 2");
-        assertDelivered(later, sentMs + LEVEL_2_MS, answeredMs + LEVEL_2_MS);
+        assertNotEarly(later, sentMs + LEVEL_2_MS);
         assertEquals(queue, later.queue());
         assertEquals("A", later.tags());
         assertEquals(second.msgId(), later.msgId());
@@ -91,39 +83,30 @@ final class DelayedDeliveryTest extends ClientTest {
         long sentMs = System.currentTimeMillis();
         producer.send(Outgoing.of(topic, "due meanwhile").delayed(ONE_SECOND), queue);
         producer.send(Outgoing.of(topic, "due later").delayed(FIVE_SECONDS), queue);
-        long answeredMs = System.currentTimeMillis();
         killServer();
-        long upMs = System.currentTimeMillis();
 
         RocketClient next = connect(version);
         List<Received> received = awaitQueue(next, queue, 2);
         assertEquals(2, received.size());
-        assertDelivered(
-                withBody(received, "due meanwhile"),
-                sentMs + LEVEL_1_MS,
-                Math.max(upMs, answeredMs + LEVEL_1_MS));
-        assertDelivered(
-                withBody(received, "due later"),
-                sentMs + LEVEL_2_MS,
-                Math.max(upMs, answeredMs + LEVEL_2_MS));
+        assertNotEarly(withBody(received, "due meanwhile"), sentMs + LEVEL_1_MS);
+        assertNotEarly(withBody(received, "due later"), sentMs + LEVEL_2_MS);
         killServer();
         assertEquals(2, awaitQueue(connect(version), queue, 2).size(), "not once more");
     }
 
     @EachClientWithTimers
-    void timersDeliverInTime(ClientVersion version) {
+    void timersDeliverWhenDue(ClientVersion version) {
         RocketClient client = connect(version);
         QueueRef queue = emptyQueue(client);
         Producer producer = client.producer("P-" + group);
         long nowMs = System.currentTimeMillis();
         producer.send(Outgoing.of(topic, "later").deliveredAt(nowMs + 2_345), queue);
         producer.send(Outgoing.of(topic, "past").deliveredAt(nowMs - 1_000), queue);
-        long answeredMs = System.currentTimeMillis();
         List<Received> received = awaitQueue(client, queue, 2);
         assertEquals(2, received.size());
-        assertDelivered(withBody(received, "past"), nowMs, answeredMs);
+        assertNotEarly(withBody(received, "past"), nowMs);
         Received later = withBody(received, "later");
-        assertDelivered(later, nowMs + 2_345, Math.max(answeredMs, nowMs + 2_345));
+        assertNotEarly(later, nowMs + 2_345);
         assertEquals(Long.toString(nowMs + 2_345), later.properties().get("TIMER_DELIVER_MS"));
         assertEquals(
                 List.of("TIMER_DELIVER_MS"),
@@ -218,15 +201,9 @@ final class DelayedDeliveryTest extends ClientTest {
                 .toList();
     }
 
-    /**
-     * @param fromMs not before this, by the clock that the server has, too
-     * @param toMs and not much later than this, but for the time that the machine stood still
-     */
-    private void assertDelivered(Received message, long fromMs, long toMs) {
+    /** The broker's {@code TimerTest} checks in simulated time that no message is late. */
+    private static void assertNotEarly(Received message, long dueMs) {
         long storedMs = message.storedMs();
-        assertTrue(storedMs >= fromMs, () -> message.body() + " early by " + (fromMs - storedMs));
-        assertTrue(
-                storedMs <= toMs + LATE_MS_MAX + Stalls.ms() - stalledBeforeMs,
-                () -> message.body() + " late by " + (storedMs - toMs));
+        assertTrue(storedMs >= dueMs, () -> message.body() + " early by " + (dueMs - storedMs));
     }
 }

@@ -3,7 +3,6 @@ package io.waystation.system;
 import io.waystation.system.client.ClientVersion;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -14,5 +13,5 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ParameterizedTest(name = "{0}")
-@EnumSource(ClientVersion.class)
+@WithClients({ClientVersion.V4_9_8, ClientVersion.V5_5_0, ClientVersion.V5_5_0_BINARY})
 @interface EachClient {}

@@ -3,7 +3,6 @@ package io.waystation.system;
 import io.waystation.system.client.ClientVersion;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -17,7 +16,5 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ParameterizedTest(name = "{0}")
-@EnumSource(
-        value = ClientVersion.class,
-        names = {"V4_9_8", "V5_5_0"})
+@WithClients({ClientVersion.V4_9_8, ClientVersion.V5_5_0})
 @interface EachVersion {}

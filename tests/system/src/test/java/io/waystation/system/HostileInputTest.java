@@ -21,11 +21,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -34,6 +34,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Bad input at the ports of a running node, a connection for each, while good clients go on: {@code
@@ -42,13 +44,14 @@ import java.util.random.RandomGeneratorFactory;
 final class HostileInputTest extends ClientTest {
     private static final int ROUNDS = 4;
 
-    /** A node that has just started grows for a while, and longer on a busy machine. */
-    private static final int ROUNDS_MAX = 12;
-
-    /** Of a round, by the connection: what leaks grows in every round. */
+    /** Limit for the growth of the live heap in each round, per connection. */
     private static final double GROWTH_KIB_MAX = 32;
 
-    private static final int GC_TIMES = 3;
+    private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
+
+    /** Connections after each collection. */
+    private static final int AFTER_GC = 10;
+
     private static final int GOOD_MIN = 100;
 
     /** The tool gives up after 10 s otherwise. */
@@ -95,28 +98,18 @@ final class HostileInputTest extends ClientTest {
         try (Good older = new Good(ClientVersion.V4_9_8);
                 Good newer = new Good(ClientVersion.V5_5_0_BINARY)) {
             attack(ofRound);
-            collectGarbage();
-            List<Double> grownKiB = new ArrayList<>();
-            List<Long> openedFiles = new ArrayList<>();
-            for (int i = 1;
-                    i < ROUNDS || (i < ROUNDS_MAX && Collections.min(grownKiB) >= GROWTH_KIB_MAX);
-                    i++) {
-                long filesBefore = cost.openFiles();
-                double beforeMiB = cost.rssAnonMiB();
+            long heapBytes = liveHeapBytes();
+            long files = cost.openFiles();
+            for (int round = 1; round < ROUNDS; round++) {
                 attack(ofRound);
-                collectGarbage();
-                grownKiB.add((cost.rssAnonMiB() - beforeMiB) * 1024 / ofRound);
-                openedFiles.add(cost.openFiles() - filesBefore);
+                long before = heapBytes;
+                heapBytes = liveHeapBytes();
+                double grownKiB = (heapBytes - before) / 1024.0 / ofRound;
+                System.out.println("live heap grown by KiB a connection: " + grownKiB);
+                assertTrue(grownKiB < GROWTH_KIB_MAX, () -> grownKiB + " KiB, seed " + seed);
             }
-            System.out.println("grown by KiB a connection: " + grownKiB);
-            System.out.println("files opened by a round: " + openedFiles);
-            // The compiler takes memory, too, whenever it gets to it.
-            assertTrue(
-                    Collections.min(grownKiB) < GROWTH_KIB_MAX,
-                    () -> "grown by KiB a connection: " + grownKiB + ", seed " + seed);
-            assertTrue(
-                    Collections.min(openedFiles) <= FILES_SLACK,
-                    () -> "files opened by a round: " + openedFiles + ", seed " + seed);
+            await().alias("closed connections, seed " + seed)
+                    .until(cost::openFiles, open -> open <= files + ROUNDS * FILES_SLACK);
             older.check();
             newer.check();
         }
@@ -148,15 +141,22 @@ final class HostileInputTest extends ClientTest {
         }
     }
 
-    /** Leaks are seen when what nobody holds any more is collected. */
-    private void collectGarbage() throws IOException, InterruptedException {
+    /**
+     * Runs a full collection and returns the size of what remains. Netty then logs the buffers that
+     * were collected without a release, as soon as it allocates again.
+     */
+    private long liveHeapBytes() throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        for (int i = 0; i < GC_TIMES; i++) {
-            String pid = server().pids().getFirst().toString();
-            assertEquals(
-                    0, new ProcessBuilder(jcmd, ATTACH_PATIENTLY, pid, "GC.run").start().waitFor());
-            attack(10);
-        }
+        String pid = server().pids().getFirst().toString();
+        Process histogram =
+                new ProcessBuilder(jcmd, ATTACH_PATIENTLY, pid, "GC.class_histogram").start();
+        String output =
+                new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, histogram.waitFor(), output);
+        Matcher total = HISTOGRAM_TOTAL.matcher(output);
+        assertTrue(total.find(), output);
+        attack(AFTER_GC);
+        return Long.parseLong(total.group(1));
     }
 
     /** A line for each connection at the most, none of a leak, none of a fault of the node's. */
@@ -165,7 +165,7 @@ final class HostileInputTest extends ClientTest {
         assertEquals(List.of(), lines.stream().filter(line -> line.contains("LEAK")).toList());
         assertEquals(List.of(), lines.stream().filter(line -> line.contains("ERROR")).toList());
         long warnings = lines.stream().filter(line -> line.contains(" WARN ")).count();
-        assertTrue(warnings > 0 && warnings <= count + 60L * GC_TIMES, warnings + " lines");
+        assertTrue(warnings > 0 && warnings <= count + 60L * (ROUNDS - 1), warnings + " lines");
     }
 
     /** A client that sends and receives all the while; its first failure is kept. */

@@ -14,7 +14,6 @@ import io.waystation.system.client.RocketClient;
 import io.waystation.system.server.ServerKind;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -43,7 +42,7 @@ final class PopConsumerTest extends ClientTest {
     @Target(ElementType.METHOD)
     @Retention(RetentionPolicy.RUNTIME)
     @ParameterizedTest(name = "{0}")
-    @EnumSource(names = {"V5_5_0", "V5_5_0_BINARY"})
+    @WithClients({ClientVersion.V5_5_0, ClientVersion.V5_5_0_BINARY})
     @interface EachPopClient {}
 
     @EachPopClient

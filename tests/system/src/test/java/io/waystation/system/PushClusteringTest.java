@@ -26,9 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,9 +34,6 @@ import java.util.stream.Stream;
 /** Push consumers that share a topic's queues. */
 final class PushClusteringTest extends ClientTest {
     private static final int COUNT = 80;
-
-    /** Less than the clients' own round of 20 s: the server has to tell them. */
-    private static final long TOLD_MS_MAX = 12_000;
 
     private final Queue<Received> first = new ConcurrentLinkedQueue<>();
     private final Queue<Received> second = new ConcurrentLinkedQueue<>();
@@ -59,6 +54,7 @@ final class PushClusteringTest extends ClientTest {
         assertFalse(of(sent, second).isEmpty(), "the second had nothing");
     }
 
+    /** The broker's {@code MembershipTest} checks that it notifies the members at once. */
     @EachVersion
     void queuesMoveWhenAMemberJoinsAndLeaves(ClientVersion version) {
         RocketClient client = connect(version);
@@ -68,9 +64,9 @@ final class PushClusteringTest extends ClientTest {
         await().until(() -> one.assigned().equals(queues));
 
         PushConsumer two = client.pushConsumer(options(), second::add);
-        awaitTold(() -> areShared(queues, one, two));
+        awaitShared(queues, one, two);
         two.close();
-        awaitTold(() -> one.assigned().equals(queues));
+        await().until(() -> one.assigned().equals(queues));
         Set<String> sent = send(producer, "alone again");
         await().until(() -> bodies(first).containsAll(sent));
     }
@@ -192,16 +188,6 @@ final class PushClusteringTest extends ClientTest {
 
     private static void awaitShared(List<QueueRef> queues, PushConsumer one, PushConsumer two) {
         await().until(() -> areShared(queues, one, two));
-    }
-
-    /** Waits for what members do when the server tells them that others have come or gone. */
-    private static void awaitTold(Callable<Boolean> done) {
-        long stalledMs = Stalls.ms();
-        long startNs = System.nanoTime();
-        await().until(done);
-        long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-        long limitMs = TOLD_MS_MAX + Stalls.ms() - stalledMs;
-        assertTrue(tookMs <= limitMs, () -> "after " + tookMs + " ms, not " + limitMs);
     }
 
     private static Set<String> bodies(Queue<Received> received) {

@@ -48,6 +48,15 @@ final class DelayTest {
     }
 
     @Test
+    void aDelayLevelIsDueBeforeATimerThatIsJustLater() throws Exception {
+        assertCode(0, client.call(send("T", 1, "level", property("DELAY", "2"))));
+        long laterMs = System.currentTimeMillis() + BrokerFixture.PENDING.levelMs(2) + 1;
+        String at = property("TIMER_DELIVER_MS", Long.toString(laterMs));
+        assertCode(0, client.call(send("T", 1, "timer", at)));
+        assertEquals("2", awaited(1, 0).property("DELAY"));
+    }
+
+    @Test
     void takesEachWayToSayWhen() throws Exception {
         long nowMs = System.currentTimeMillis();
         assertCode(0, client.call(send("T", 0, "sec", property("TIMER_DELAY_SEC", "1"))));
