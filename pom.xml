@@ -66,7 +66,8 @@
     <!-- Test JVMs and their nodes end before the optimizing compiler (level 4) has repaid its CPU time. -->
     <test.jitLevel>1</test.jitLevel>
     <argLine/>
-    <!-- The short test tier; the profile "full" overrides both. -->
+    <!-- The short test tier; the profiles "full" and "suite" override these. -->
+    <test.timeout>10m</test.timeout>
     <excludedGroups>full</excludedGroups>
     <waystation.full>false</waystation.full>
 
@@ -310,6 +311,9 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <waystation.full>${waystation.full}</waystation.full>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+              <junit.jupiter.extensions.autodetection.include>io.waystation.*</junit.jupiter.extensions.autodetection.include>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -508,6 +512,22 @@ Import-Package: org.jspecify.annotations;resolution:=optional,*
       <properties>
         <excludedGroups/>
         <waystation.full>true</waystation.full>
+        <test.timeout>30m</test.timeout>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dsuite=NAME runs one part of the full tier: the tests with that tag. -->
+      <id>suite</id>
+      <activation>
+        <property>
+          <name>suite</name>
+        </property>
+      </activation>
+      <properties>
+        <groups>${suite}</groups>
+        <excludedGroups/>
+        <waystation.full>true</waystation.full>
+        <test.timeout>30m</test.timeout>
       </properties>
     </profile>
     <profile>

@@ -57,6 +57,7 @@ class PluginTest {
 
     @Test
     @Tag("full")
+    @Tag("node")
     void anUnknownStrategyWaitsForItsPluginAndSaysSo() throws IOException {
         Path shipped = Files.createDirectory(folder.resolve("shipped"));
         InstalledTree tree =

@@ -56,6 +56,7 @@ class RaftGroupTest {
 
     @Test
     @Tag("full")
+    @Tag("storage")
     void anOlderDiskAndALaggingMemberDoNotUndoCommands(@TempDir Path folder) throws Exception {
         List<String> committed = new ArrayList<>();
         try (Members members = new Members(folder, 3, NO_SNAPSHOTS)) {

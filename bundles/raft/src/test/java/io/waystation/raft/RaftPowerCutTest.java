@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * whatever of the rest their disks have kept. Needs {@code strace}, and the right to use it.
  */
 @Tag("full")
+@Tag("storage")
 class RaftPowerCutTest {
     private static final int IMAGES = Integer.getInteger("powercut.raft.images", 20);
 

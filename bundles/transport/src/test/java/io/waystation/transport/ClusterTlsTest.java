@@ -73,6 +73,7 @@ class ClusterTlsTest {
     }
 
     @Tag("full")
+    @Tag("node")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theAuthorityOfTheNodeThatEnablesTlsIsUsed(boolean isEnabledOnFounder) {
@@ -92,6 +93,7 @@ class ClusterTlsTest {
 
     @Test
     @Tag("full")
+    @Tag("node")
     void newAndOutdatedNodesAdoptTheClusterAuthority() {
         Node n3 = nodes.start("n3", ENFORCING);
         Node n2 = nodes.start("n2", DISABLED);
@@ -124,6 +126,7 @@ class ClusterTlsTest {
 
     @Test
     @Tag("full")
+    @Tag("node")
     void keepsItsCertificateAcrossRestartsAndRenewsItInTime() {
         TlsIdentity issued = nodes.start("n1", ENFORCING).tls().identity().orElseThrow();
         nodes.stop("n1");
@@ -176,6 +179,7 @@ class ClusterTlsTest {
 
     @Test
     @Tag("full")
+    @Tag("node")
     void reloadsAValidCertificateAndIgnoresAnExpiredOne() throws IOException {
         CertificateIssuer issuer = new CertificateIssuer(directory);
         TlsIdentity first = issuer.selfSigned("first", List.of(), 100);

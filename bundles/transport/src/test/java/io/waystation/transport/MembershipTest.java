@@ -87,6 +87,7 @@ final class MembershipTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void nodesThatHaveAllLostTheirDataFormANewCluster() throws IOException {
         homes.grow();
         Optional<ClusterId> former = id("n1");
@@ -102,6 +103,7 @@ final class MembershipTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void emptiedNodeWithADamagedRecordWaitsUntilAPeerCalls() throws IOException {
         homes.grow();
         homes.stop("n1", "n2", "n3");
@@ -125,6 +127,7 @@ final class MembershipTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void restoredOrStandaloneNodeForgetsItsPeers() throws IOException {
         homes.grow();
         homes.stop("n1", "n2", "n3");
@@ -139,6 +142,7 @@ final class MembershipTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void decommissionedNodeLeavesTheRecord() {
         homes.grow();
         homes.node("n1").forget(Set.of(new NodeId("n3")));

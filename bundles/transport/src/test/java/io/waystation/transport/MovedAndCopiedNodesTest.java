@@ -39,6 +39,7 @@ final class MovedAndCopiedNodesTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void grownClusterMeetsAfterAllNodesHaveMoved() {
         homes.grow();
         homes.stop("n1", "n2", "n3");
@@ -77,6 +78,7 @@ final class MovedAndCopiedNodesTest {
     /** The raw peer stands for a process whose machine lost power: its connection stays open. */
     @Test
     @Tag("full")
+    @Tag("recovery")
     void nodeThatRestartsElsewhereBeforeItsConnectionTimesOutIsAdmitted() throws IOException {
         Heard heard = new Heard();
         homes.start("n2").open("c", heard);

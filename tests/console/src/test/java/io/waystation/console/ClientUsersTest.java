@@ -28,6 +28,7 @@ import java.util.List;
 /** A client user from the browser, and clients with his keys and without any. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("console")
 final class ClientUsersTest {
     private static final int NO_PERMISSION = 16;
 

@@ -45,6 +45,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("full")
+@Tag("console")
 final class ClusterConsoleTest {
     private static final String TOPIC = "handed-over";
     private static final int HAND_OVERS_MAX = 5;

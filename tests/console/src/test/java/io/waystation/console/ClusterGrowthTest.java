@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
  * on, as the wizard proposes.
  */
 @Tag("full")
+@Tag("console")
 final class ClusterGrowthTest {
     private static final List<String> GROUPS = List.of("broker-a", "g2", "g3");
     private static final List<String> REMAINING = List.of("n2", "n3", "n4");

@@ -33,6 +33,7 @@ import java.util.List;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("full")
+@Tag("console")
 final class ConsoleTest {
     private static final String NEW_PASSWORD = "staple battery 8";
     private static final String PLUGIN = "sample-strategy";

@@ -100,6 +100,7 @@ final class ConsoleTlsTest {
 
     @Test
     @Tag("full")
+    @Tag("console")
     void takesItsOwnersKeyStoreOrSaysWhichSettingIsWrong(@TempDir Path folder) throws Exception {
         Path keystore = folder.resolve("own.p12");
         Path password = Files.writeString(folder.resolve("password"), "of the owner\n");

@@ -18,6 +18,7 @@ import java.util.List;
 
 /** Input errors, sorting and resending in the Chinese console of a standalone node. */
 @Tag("full")
+@Tag("console")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class FormsAndGridsTest {
     private static final String COMPRESSION = "rocketmq.message.compressType";

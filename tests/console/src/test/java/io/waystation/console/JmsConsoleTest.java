@@ -32,6 +32,7 @@ import javax.transaction.xa.Xid;
 
 /** JMS management on a real node: HTTP API, command line and console. */
 @Tag("full")
+@Tag("console")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class JmsConsoleTest {
     private static final long TIMEOUT_MS = 60_000;

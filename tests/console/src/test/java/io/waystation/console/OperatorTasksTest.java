@@ -31,6 +31,7 @@ import java.util.regex.Pattern;
  * Takes the screenshots of the manual.
  */
 @Tag("full")
+@Tag("console")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class OperatorTasksTest {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.util.List;
 
 @Tag("full")
+@Tag("console")
 final class PluginActionTest {
     @Test
     @CarriesOut(view = "Plugins", value = "RUN_PLUGIN_ACTION")

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Repairs a cluster in two zones, and restarts it node by node, in the browser. */
 @Tag("full")
+@Tag("console")
 final class ResilienceConsoleTest {
     @Test
     @CarriesOut(view = "Overview", value = "REPAIR_CLUSTER")

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A broker's retention alarms and their remedies, in the console, the API and the command line. */
 @Tag("full")
+@Tag("console")
 final class RetentionConsoleTest {
     @Test
     @CarriesOut(

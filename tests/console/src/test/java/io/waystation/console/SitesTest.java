@@ -17,6 +17,7 @@ import java.util.Properties;
 
 /** The disaster-recovery procedures in a browser. */
 @Tag("full")
+@Tag("console")
 final class SitesTest {
     @Test
     @CarriesOut(

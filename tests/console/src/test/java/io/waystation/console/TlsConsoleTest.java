@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Enables TLS and rotates the CA in a browser. */
 @Tag("full")
+@Tag("console")
 final class TlsConsoleTest {
     @Test
     @CarriesOut(

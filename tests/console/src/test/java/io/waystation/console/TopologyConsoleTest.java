@@ -21,6 +21,7 @@ import java.util.Set;
 
 /** Every action of the Topology view, on three nodes under load. */
 @Tag("full")
+@Tag("console")
 final class TopologyConsoleTest {
     @Test
     @CarriesOut(

@@ -11,6 +11,7 @@ import java.util.List;
 
 /** Finalizes an upgrade in the browser. */
 @Tag("full")
+@Tag("console")
 final class UpgradeConsoleTest {
 
     @Test

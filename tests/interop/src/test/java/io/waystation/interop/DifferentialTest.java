@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * -DfirstSeed=n} the start.
  */
 @Tag("full")
+@Tag("interop")
 final class DifferentialTest {
     /** Scenarios mostly wait for the clients' timers. */
     private static final int CONCURRENT_SEEDS = 25;

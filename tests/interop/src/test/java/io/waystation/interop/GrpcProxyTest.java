@@ -42,6 +42,7 @@ import java.util.stream.IntStream;
 
 /** RocketMQ's gRPC client through Apache's proxy. */
 @Tag("full")
+@Tag("interop")
 @Execution(ExecutionMode.CONCURRENT)
 final class GrpcProxyTest {
     private static final ClientServiceProvider CLIENTS = ClientServiceProvider.loadService();

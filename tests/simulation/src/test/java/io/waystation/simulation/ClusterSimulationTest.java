@@ -9,6 +9,7 @@ import io.waystation.simulation.ClusterSimulation.Powers;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,7 @@ import java.util.function.LongFunction;
  * Runs groups of three nodes through bad days. {@code -Dsimulation.seed=N} runs one seed again,
  * {@code -Dsimulation.seeds=N} sets how many are run.
  */
+@Tag("simulation")
 class ClusterSimulationTest {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSimulationTest.class);
     private static final int SEEDS =

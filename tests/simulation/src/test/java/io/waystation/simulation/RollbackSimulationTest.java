@@ -12,12 +12,14 @@ import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicationStrategy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.stream.LongStream;
 
 /** The cluster simulation with disks that return older than they were. */
+@Tag("recovery")
 class RollbackSimulationTest {
     private static final int SEEDS =
             Integer.getInteger("simulation.seeds", Boolean.getBoolean("waystation.full") ? 200 : 5);

@@ -3,6 +3,7 @@ package io.waystation.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,6 +15,7 @@ import java.util.stream.IntStream;
  * Runs groups through bad days. {@code -Dsimulation.seed=N} runs one seed again, {@code
  * -Dsimulation.seeds=N} sets how many are run.
  */
+@Tag("simulation")
 class SimulationTest {
     private static final Logger LOG = LoggerFactory.getLogger(SimulationTest.class);
     private static final int SEEDS =

@@ -7,11 +7,13 @@ import io.waystation.simulation.ClusterSimulation.Powers;
 import io.waystation.simulation.ClusterSimulation.Report;
 import io.waystation.spi.replication.GroupOptions;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
 /** A {@code sync} group with {@code minZones=2} under all faults, including the loss of a room. */
+@Tag("simulation")
 class ZoneSimulationTest {
     private static final int SEEDS = Boolean.getBoolean("waystation.full") ? 400 : 15;
 

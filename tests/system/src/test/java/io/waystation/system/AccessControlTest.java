@@ -251,6 +251,7 @@ final class AccessControlTest extends ClientTest {
 
     @EachVersion
     @Tag("full")
+    @Tag("clients")
     void onlyAnAdministratorChangesTheNameServer(ClientVersion version) {
         String[] put = {"updateKvConfig", "-s", "space", "-k", "key", "-v", "value"};
 

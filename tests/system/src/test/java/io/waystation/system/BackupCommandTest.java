@@ -119,6 +119,7 @@ final class BackupCommandTest extends ClientTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void refusesWhatWouldDoHarm() throws Exception {
         Producer producer = connect(ClientVersion.V5_5_0).producer("P-" + group);
         send(producer, 0);
@@ -161,6 +162,7 @@ final class BackupCommandTest extends ClientTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void aScheduledBackupIsVerifiedAndListedAfterARestart() throws Exception {
         send(connect(ClientVersion.V5_5_0).producer("P-" + group), 0);
         closeClients();
@@ -190,6 +192,7 @@ final class BackupCommandTest extends ClientTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void restoresToAPointInTimeAndThenAtARestart() throws Exception {
         Producer producer = connect(ClientVersion.V5_5_0).producer("P-" + group);
         String base = folder.resolve("base").toString();

@@ -88,6 +88,7 @@ final class CommandLineTest extends ClientTest {
 
     @Test
     @Tag("full")
+    @Tag("node")
     void pipesKeepBytesThatAreNotUtf8() throws Exception {
         byte[] line = {(byte) 0xD6, (byte) 0xD0, 0x1B, (byte) 0xFF, '\n'};
         assertEquals(0, run("", "topic", "create", topic).code());

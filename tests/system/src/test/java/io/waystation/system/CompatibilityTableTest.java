@@ -63,7 +63,7 @@ final class CompatibilityTableTest {
     }
 
     /** Test classes of all modules: simple name to text. */
-    private static Map<String, String> tests() throws IOException {
+    static Map<String, String> tests() throws IOException {
         Map<String, String> tests = new HashMap<>();
         for (String top : List.of("bundles", "plugins", "tests", "installer", "webapp")) {
             Path folder = Locations.root().resolve(top);

@@ -104,6 +104,7 @@ final class ConsumeFromWhereTest {
 
         @EachClient
         @Tag("full")
+        @Tag("clients")
         void groupsBeginAsAskedAfterKill(ClientVersion version) {
             RocketClient before = connect(version);
             Producer firstProducer = before.producer("P-" + group);

@@ -87,6 +87,7 @@ final class DamagedNodeTest extends ClientTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void servesEverythingButADamagedMessage() throws IOException {
         stop();
         Path segment = fileWith("segments", "data.mdb");
@@ -106,6 +107,7 @@ final class DamagedNodeTest extends ClientTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void refusesToStartOnACutSegmentOrState() throws IOException {
         stop();
         for (String folder : List.of("segments", "state")) {

@@ -18,6 +18,7 @@ import io.waystation.system.wire.BadInput;
 import io.waystation.system.wire.RawConnection;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -41,6 +42,7 @@ import java.util.regex.Pattern;
  * Bad input at the ports of a running node, a connection for each, while good clients go on: {@code
  * -Dseed=} repeats a run, {@code -Dhostile=} says how many connections.
  */
+@Tag("node")
 final class HostileInputTest extends ClientTest {
     private static final int ROUNDS = 4;
 

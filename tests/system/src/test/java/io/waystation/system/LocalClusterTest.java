@@ -32,6 +32,7 @@ import java.util.List;
         matches = "rocketmq",
         disabledReason = "a command of the node")
 @Tag("full")
+@Tag("cluster")
 final class LocalClusterTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -60,6 +60,7 @@ final class LongPollingTest extends ClientTest {
 
     @EachVersion
     @Tag("full")
+    @Tag("clients")
     void wakesAWaitingPullAfterKill(ClientVersion version) throws Exception {
         QueueRef queue = emptyQueue(connect(version));
         killServer();

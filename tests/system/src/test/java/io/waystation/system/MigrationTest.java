@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 
 /** Imports a RocketMQ installation into a real node, as {@code docs/migrating.md} describes. */
 @Tag("full")
+@Tag("node")
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 final class MigrationTest {
 

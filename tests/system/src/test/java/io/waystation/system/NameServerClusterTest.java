@@ -41,6 +41,7 @@ import java.util.stream.IntStream;
         matches = "rocketmq",
         disabledReason = "the reference's brokers register at each name server by themselves")
 @Tag("full")
+@Tag("cluster")
 final class NameServerClusterTest {
     private static final int NODES = 3;
     private static final int QUEUES = 4;

@@ -41,6 +41,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A node with 1,024 file descriptors, and RocketMQ's clients at the limits of size and memory. */
+@Tag("node")
 final class ResourceLimitsTest extends ClientTest {
     private static final int SEND_V2 = 310;
     private static final int CREATE_TOPIC = 17;

@@ -33,6 +33,7 @@ final class SendAndReceiveTest extends ClientTest {
 
     @EachVersion
     @Tag("full")
+    @Tag("clients")
     void keepsAcknowledgedMessagesThroughKill(ClientVersion version) {
         List<String> bodies = new ArrayList<>(send(version, "before"));
         killServer();
@@ -42,6 +43,7 @@ final class SendAndReceiveTest extends ClientTest {
 
     @EachVersion
     @Tag("full")
+    @Tag("clients")
     void keepsAcknowledgedMessagesThroughStop(ClientVersion version) {
         List<String> bodies = new ArrayList<>(send(version, "before"));
         closeClients();

@@ -3,6 +3,7 @@ package io.waystation.system;
 import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
+import io.waystation.system.server.TestData;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ final class SharedServer {
         MessageServer running = shared;
         if (running == null) {
             running = ServerKind.chosen().create(ServerSettings.defaults().withoutConsole());
+            TestData.keep(running.folder());
             running.start();
             shared = running;
         }

@@ -49,6 +49,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
         matches = "rocketmq",
         disabledReason = "the reference hides other zones for good, and has no rule for consumers")
 @Tag("full")
+@Tag("clients")
 final class ZonesTest {
     private static final String EAST = "east";
     private static final String WEST = "west";

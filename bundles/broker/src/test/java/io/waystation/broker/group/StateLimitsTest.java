@@ -39,6 +39,7 @@ final class StateLimitsTest {
 
     @Test
     @Tag("full")
+    @Tag("node")
     void refusesNewOffsetsUntilAGroupIsDeleted() {
         long[] queues = LongStream.range(0, 1_000).toArray();
         fill(

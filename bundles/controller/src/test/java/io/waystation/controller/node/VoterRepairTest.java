@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 /** Three real voters whose files are damaged or lost. */
 @SuppressWarnings("NullAway.Init") // JUnit calls the set-up first
 @Tag("full")
+@Tag("recovery")
 final class VoterRepairTest {
     private static final NodeId N1 = IDS.get(0);
     private static final NodeId N2 = IDS.get(1);

@@ -9,6 +9,7 @@ import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.store.lmdb.powercut.JavaCommand;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ import java.util.Random;
  * frame that it was told of as durable is there, in order, with its messages and its state.
  */
 @SuppressWarnings("NullAway.Init") // JUnit sets the folder
+@Tag("storage")
 final class KillTest {
     private static final int ROUNDS =
             Integer.getInteger("waystation.kills", Boolean.getBoolean("waystation.full") ? 3 : 1);

@@ -165,6 +165,7 @@ final class PageDamageTest {
 
     @Test
     @Tag("full")
+    @Tag("storage")
     void randomDamageToTreePagesNeverAbortsOrServesWrongData() throws IOException {
         long seed = Long.getLong("seed", 1);
         Random random = new Random(seed);

@@ -31,6 +31,7 @@ import java.util.Map;
  * at seeded moments, and opens what can be left. And shows that this notices when a safeguard is
  * missing. Needs {@code strace}, and the right to use it.
  */
+@Tag("storage")
 final class PowerCutTest {
     private static final int IMAGES =
             Integer.getInteger("powercut.images", Boolean.getBoolean("waystation.full") ? 500 : 50);

@@ -38,11 +38,13 @@ public enum ServerKind {
         };
     }
 
-    /** A new folder where those of the servers are. */
+    /** Creates a directory that {@link TestData} deletes when the test class has passed. */
     public Path emptyFolder() {
         String prefix = name().toLowerCase(Locale.ROOT) + "-";
         try {
-            return Files.createTempDirectory(Files.createDirectories(Locations.servers()), prefix);
+            return TestData.register(
+                    Files.createTempDirectory(
+                            Files.createDirectories(Locations.servers()), prefix));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

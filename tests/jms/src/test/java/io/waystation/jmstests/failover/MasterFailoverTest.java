@@ -59,6 +59,7 @@ class MasterFailoverTest {
     }
 
     @Tag("full")
+    @Tag("jms")
     @ParameterizedTest
     @CsvSource({"sync, 3", "raft, 1"})
     void nothingIsLostOrDuplicatedThroughRepeatedFaults(String strategy, int groups)

@@ -20,6 +20,7 @@ import javax.jms.Queue;
 
 /** One JMS connection through a switchover, the loss of a site and its return. */
 @Tag("full")
+@Tag("jms")
 class SiteFailoverTest {
     private static final String LARGE = "x".repeat(5 << 20);
 

@@ -24,6 +24,7 @@ import javax.jms.Session;
 
 /** The JMS user and password are a client user's access key and secret key. */
 @Tag("full")
+@Tag("jms")
 class AccessControlTest extends JmsFixture {
     @Test
     void connectionsHaveThePermissionsOfTheirClientUser(@TempDir Path directory) throws Exception {

@@ -58,6 +58,7 @@ class LimitsTest extends JmsFixture {
 
     @Test
     @Tag("full")
+    @Tag("jms")
     void theLargestBodyArrivesIntact() throws Exception {
         largeBodiesAreBrowsedAndRedeliveredIntact(100 * MIB);
     }

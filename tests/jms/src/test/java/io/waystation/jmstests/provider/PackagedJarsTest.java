@@ -61,6 +61,7 @@ class PackagedJarsTest {
 
     @Test
     @Tag("full")
+    @Tag("jms")
     void theJavaxJarRunsOnJava8() throws Exception {
         String javaHome = System.getenv("JAVA8_HOME");
         String problem = "Set JAVA8_HOME to a Java 8 runtime";
@@ -71,6 +72,7 @@ class PackagedJarsTest {
 
     @Test
     @Tag("full")
+    @Tag("jms")
     void bothJarsConnectWithTls() throws Exception {
         try (TestCluster secured =
                 new TestCluster(

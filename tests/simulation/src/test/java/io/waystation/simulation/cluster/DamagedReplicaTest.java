@@ -62,6 +62,7 @@ class DamagedReplicaTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void aReaderGetsEverythingAfterABitFlipsOnTheMaster() throws Exception {
         readerFindsDamage("sync");
     }
@@ -69,6 +70,7 @@ class DamagedReplicaTest {
     @ParameterizedTest
     @ValueSource(strings = {"async", "raft"})
     @Tag("full")
+    @Tag("recovery")
     void readerFindsDamage(String strategy) throws Exception {
         fill(strategy);
         brokers.controller().grantHandOversTo(N2);
@@ -81,6 +83,7 @@ class DamagedReplicaTest {
     @ParameterizedTest
     @ValueSource(strings = {"sync", "raft"})
     @Tag("full")
+    @Tag("recovery")
     void aSourceWithUnknownDamageIsNotCopied(String strategy) throws Exception {
         fill(strategy);
         brokers.controller().grantHandOversTo(N2);
@@ -95,6 +98,7 @@ class DamagedReplicaTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void aDamagedSlaveIsRebuiltFromAHealthySlaveIfTheMasterIsDamagedToo() throws Exception {
         fill("sync");
         flip(N1, 3);
@@ -109,6 +113,7 @@ class DamagedReplicaTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void replicasThatAreAllDamagedKeepTheirStoresAndServeEverythingTogether() throws Exception {
         fill("raft");
         flip(N1, 3);
@@ -136,6 +141,7 @@ class DamagedReplicaTest {
     @ParameterizedTest
     @ValueSource(strings = {"sync", "raft"})
     @Tag("full")
+    @Tag("recovery")
     void aCatchUpThatMeetsDamageContinuesFromAnotherReplica(String strategy) throws Exception {
         use(strategy);
         brokers.stop(N3);
@@ -148,6 +154,7 @@ class DamagedReplicaTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void aDamagedMasterKeepsServingWhileAPeerCannotCatchUp() throws Exception {
         use("async");
         brokers.stop(N2);
@@ -173,6 +180,7 @@ class DamagedReplicaTest {
     @ParameterizedTest
     @CsvSource({"sync,journal", "raft,journal", "sync,state", "async,replica-id"})
     @Tag("full")
+    @Tag("recovery")
     void aStoreThatDoesNotOpenIsRetainedAndRebuilt(String strategy, String part) throws Exception {
         fill(strategy);
         brokers.stop(N3);
@@ -183,6 +191,7 @@ class DamagedReplicaTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void aStoreThatDoesNotOpenStaysInPlaceUntilThereIsAMaster() throws Exception {
         fill("sync");
         ThreeBrokers.NODES.reversed().forEach(brokers::stop);

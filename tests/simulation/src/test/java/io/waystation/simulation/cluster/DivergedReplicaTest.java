@@ -63,6 +63,7 @@ class DivergedReplicaTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void aMajorityThatDroppedRecordsIsRebuiltFromTheMinority() throws Exception {
         startRaft();
         Broker correct = brokers.broker(N1);
@@ -79,6 +80,7 @@ class DivergedReplicaTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void aReplicaNeededForTheQuorumVotesButIsNeverMaster() throws Exception {
         operator.removeReplica(N3);
         startRaft();

@@ -36,12 +36,14 @@ final class LargeMessageTest {
 
     @Test
     @Tag("full")
+    @Tag("simulation")
     void survivesUnderRaft() throws Exception {
         survives("raft", "sync");
     }
 
     @Test
     @Tag("full")
+    @Tag("simulation")
     void replicatesTheLargestBatchOfTheFirstRelease() throws Exception {
         try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new);
                 RawClient client =

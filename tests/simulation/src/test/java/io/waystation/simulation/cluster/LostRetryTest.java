@@ -83,6 +83,7 @@ class LostRetryTest {
     /** The requests are those of RocketMQ's push consumer before its first heartbeat. */
     @Test
     @Tag("full")
+    @Tag("recovery")
     void anUncleanElectionAndALaterMasterRefuseTheOffsetUntilTheRedelivery() throws Exception {
         NodeId n1 = ThreeBrokers.NODES.get(0);
         NodeId n2 = ThreeBrokers.NODES.get(1);
@@ -131,6 +132,7 @@ class LostRetryTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void asyncAcknowledgesARetryOnlyOnceItIsCommitted() throws Exception {
         try (ThreeBrokers brokers = new ThreeBrokers(directory, AsyncStrategy::new)) {
             NodeId master = brokers.awaitSettled();
@@ -147,6 +149,7 @@ class LostRetryTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void aRestoreWithoutAGapRedirectsTheConsumerToo() throws Exception {
         Path backup = directory.resolve("backup");
         try (ThreeBrokers old = new ThreeBrokers(directory.resolve("old"), AsyncStrategy::new)) {
@@ -172,6 +175,7 @@ class LostRetryTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void aConsumerAtTheFirstOfTwoGapsReadsTheMessagesBetweenThem() throws Exception {
         Path home = directory.resolve("original");
         for (int gaps = 0; gaps < 2; gaps++) {

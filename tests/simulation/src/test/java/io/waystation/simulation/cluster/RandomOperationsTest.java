@@ -1,5 +1,6 @@
 package io.waystation.simulation.cluster;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
  * Runs {@link RandomOperations}. {@code -Doperations.seeds=3,7} selects seeds and {@code
  * -Doperations.steps} their length.
  */
+@Tag("simulation")
 class RandomOperationsTest {
     private static final boolean IS_FULL = Boolean.getBoolean("waystation.full");
     private static final int STEPS = Integer.getInteger("operations.steps", IS_FULL ? 12 : 4);

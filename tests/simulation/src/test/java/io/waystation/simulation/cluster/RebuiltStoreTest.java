@@ -36,6 +36,7 @@ import java.util.Map;
 
 /** What becomes of the store that a rebuild replaces, and how a retained store is read. */
 @Tag("full")
+@Tag("recovery")
 class RebuiltStoreTest {
     private static final String TOPIC = "T";
     private static final NodeId N1 = ThreeBrokers.NODES.get(0);

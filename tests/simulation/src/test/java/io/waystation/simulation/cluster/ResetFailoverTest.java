@@ -23,6 +23,7 @@ import java.util.function.Function;
 
 /** An offset reset reaches a consumer whose next pull goes to another master. */
 @Tag("full")
+@Tag("simulation")
 final class ResetFailoverTest {
     @ParameterizedTest
     @MethodSource("io.waystation.simulation.cluster.RetentionFailoverTest#strategies")

@@ -47,6 +47,7 @@ class RestoredGroupTest {
     @ParameterizedTest
     @CsvSource({"raft,raft", "async,async", "sync,raft"})
     @Tag("full")
+    @Tag("recovery")
     void restores(String from, String to) throws Exception {
         Backup backup;
         String digest;
@@ -75,6 +76,7 @@ class RestoredGroupTest {
     @ParameterizedTest
     @CsvSource({"sync", "raft"})
     @Tag("full")
+    @Tag("recovery")
     void aBackupOfTheOnlySurvivorRestoresEveryAcknowledgedMessage(String strategy)
             throws Exception {
         try (ThreeBrokers old = GroupOperator.startBrokers(directory.resolve("old"))) {

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 
 /** The count of deleted unread messages is exact on real stores, and follows a failover. */
 @Tag("full")
+@Tag("simulation")
 final class RetentionFailoverTest {
     private static final MessageQueue QUEUE = new MessageQueue("T", "g1", 0);
     private static final int CONSUMED = 3;

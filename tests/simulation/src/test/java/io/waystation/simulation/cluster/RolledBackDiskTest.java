@@ -65,6 +65,7 @@ class RolledBackDiskTest {
     }
 
     @Tag("full")
+    @Tag("recovery")
     @ParameterizedTest
     @ValueSource(strings = {"async", "raft"})
     void waitsForTheReplicaWithEveryMessage(String strategy) throws Exception {
@@ -82,6 +83,7 @@ class RolledBackDiskTest {
     }
 
     @Tag("full")
+    @Tag("recovery")
     @ParameterizedTest
     @ValueSource(strings = {"sync", "async", "raft"})
     void aRolledBackMasterCatchesUpWhileTheOthersRun(String strategy) throws Exception {
@@ -102,6 +104,7 @@ class RolledBackDiskTest {
     }
 
     @Tag("full")
+    @Tag("recovery")
     @ParameterizedTest
     @ValueSource(strings = {"sync", "async", "raft"})
     void aLateReplicaQuarantinesWhatTheNewMasterLacks(String strategy) throws Exception {
@@ -128,6 +131,7 @@ class RolledBackDiskTest {
     }
 
     @Tag("full")
+    @Tag("recovery")
     @ParameterizedTest
     @ValueSource(strings = {"sync", "async"})
     void aLateReplicaBecomesMasterIfNothingWasWritten(String strategy) throws Exception {

@@ -69,6 +69,7 @@ class ScrubbedReplicaTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void aDamagedRaftFollowerIsRebuilt() throws Exception {
         operator.changeStrategy("raft");
         operator.handOver(N1);
@@ -78,6 +79,7 @@ class ScrubbedReplicaTest {
 
     @Test
     @Tag("full")
+    @Tag("recovery")
     void aDamagedMasterHandsOverBeforeItIsRebuilt() throws Exception {
         Map<Long, String> expected = operator.send(TOPIC, BODY, 5);
         brokers.controller().grantHandOversTo(N2);

@@ -206,6 +206,7 @@ class SiteFencingTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aWitnessAllowsAFailoverOnlyAfterThePrimaryHasLostBothVotes() throws Exception {
         sites.addWitness();
         sites.start();
@@ -237,6 +238,7 @@ class SiteFencingTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aMirrorWithinTheLimitTakesOverFromAPrimaryThatHasNotSeenIt() throws Exception {
         sites.addWitness();
         sites.start();
@@ -256,6 +258,7 @@ class SiteFencingTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aMirrorBeyondTheLimitIsPromotedOnlyByAnOperator() throws Exception {
         sites.limits =
                 new LinkOptions.Limits(50_000, LinkOptions.LagAction.ALARM, 0, TwoSites.LEASE_NS);

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Switchover, failover and failback, with each strategy at either end. */
+@Tag("dr")
 class SiteProceduresTest {
     private static final GroupName GROUP = LinkedSite.GROUP;
 

@@ -58,6 +58,7 @@ class SiteRecoveryTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aMirrorAtALowerFeatureLevelIsReportedAndFollowsAfterItsUpgrade() throws Exception {
         try (TwoSites sites = new TwoSites(directory, "single", "single")) {
             sites.b.features = ClusterFeatures.fixed(FeatureLevel.V1, null);
@@ -78,6 +79,7 @@ class SiteRecoveryTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void slavesAndNameServersOfAnIsolatedPrimaryStopServing() throws Exception {
         try (TwoSites sites = new TwoSites(directory, "sync", "single")) {
             sites.addWitness();
@@ -105,6 +107,7 @@ class SiteRecoveryTest {
     @ParameterizedTest
     @CsvSource({"sync,raft", "raft,sync"})
     @Tag("full")
+    @Tag("dr")
     void aSiteThatChangedItsStrategyIsSeededInPlace(String first, String second) throws Exception {
         try (TwoSites sites = new TwoSites(directory, "single", first)) {
             sites.start();
@@ -130,6 +133,7 @@ class SiteRecoveryTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aMirrorFetchesWhatItsUncleanElectionLost() throws Exception {
         try (TwoSites sites = new TwoSites(directory, "single", "sync")) {
             sites.start();

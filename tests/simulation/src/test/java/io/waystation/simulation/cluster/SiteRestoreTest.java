@@ -45,6 +45,7 @@ class SiteRestoreTest {
     @ParameterizedTest
     @CsvSource({"3,0", "2," + GAP, "3," + GAP})
     @Tag("full")
+    @Tag("dr")
     void whatARestoredPrimaryAcknowledgedIsQuarantined(int level, long gap) throws Exception {
         try (TwoSites sites = start("single", "single", level)) {
             Map<Long, String> expected = sites.a.send("backed up", 5);
@@ -63,6 +64,7 @@ class SiteRestoreTest {
     @ParameterizedTest
     @CsvSource({"single,sync,2", "raft,single,3"})
     @Tag("full")
+    @Tag("dr")
     void whatARolledBackPrimaryAcknowledgedIsQuarantined(String atA, String atB, int level)
             throws Exception {
         try (TwoSites sites = start(atA, atB, level)) {
@@ -117,6 +119,7 @@ class SiteRestoreTest {
     @ParameterizedTest
     @CsvSource({"true,3", "true,2"})
     @Tag("full")
+    @Tag("dr")
     void aRestoreFromAnEarlierEpochIsKeptByAReseed(boolean hasWitness, int level) throws Exception {
         try (TwoSites sites = create("single", "single", level)) {
             if (hasWitness) {
@@ -155,6 +158,7 @@ class SiteRestoreTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aBackupFromBeforeTheLinkDoesNotWriteBesideAPromotedMirror() throws Exception {
         try (TwoSites sites = create("single", "single", 3)) {
             sites.a.setup = SiteSetup.NONE;
@@ -185,6 +189,7 @@ class SiteRestoreTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aDivergedMirrorDoesNotTakeOverAutomatically() throws Exception {
         try (TwoSites sites = create("single", "single", 3)) {
             sites.addWitness();
@@ -209,6 +214,7 @@ class SiteRestoreTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aSiteThatIsRestoredAfterAFailoverBecomesTheMirror() throws Exception {
         try (TwoSites sites = start("single", "single", 3)) {
             Map<Long, String> expected = sites.a.send("backed up", 5);
@@ -230,6 +236,7 @@ class SiteRestoreTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aTailThatExceedsTheQuarantineLimitIsRetainedWithItsStore() throws Exception {
         try (TwoSites sites = create("single", "single", 3)) {
             sites.a.quarantineBytesMax = 1_000;
@@ -248,6 +255,7 @@ class SiteRestoreTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aReseedEndsOneOfTwoPrimariesWithUnrelatedLogs() throws Exception {
         try (TwoSites sites = start("single", "single", 3)) {
             Map<Long, String> expected = sites.a.send("kept", 3);
@@ -274,6 +282,7 @@ class SiteRestoreTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aStoreIsRetainedIfThePrimaryIsRestoredWhileItIsSeeded() throws Exception {
         try (TwoSites sites = start("single", "single", 3)) {
             sites.a.send("backed up", 5);
@@ -300,6 +309,7 @@ class SiteRestoreTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aLinkedLogGetsALineageOnlyOnceBothSitesAreFinalized() throws Exception {
         try (TwoSites sites = create("single", "single", 2)) {
             sites.start();

@@ -35,6 +35,7 @@ class SiteTakeoverTest {
     @ParameterizedTest
     @ValueSource(strings = {"single", "sync"})
     @Tag("full")
+    @Tag("dr")
     void anOldPrimaryReplacesItsLostSuccessorWithAWitness(String strategy) throws Exception {
         try (TwoSites sites = new TwoSites(directory, strategy, "single")) {
             sites.addWitness();
@@ -60,6 +61,7 @@ class SiteTakeoverTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void anOldPrimaryReplacesItsLostSuccessorWithoutAWitness() throws Exception {
         try (TwoSites sites = new TwoSites(directory, "single", "single")) {
             sites.start();
@@ -80,6 +82,7 @@ class SiteTakeoverTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void anOldPrimaryIsNotPromotedWhileItsSuccessorHoldsTheLease() throws Exception {
         try (TwoSites sites = new TwoSites(directory, "single", "single")) {
             sites.addWitness();
@@ -109,6 +112,7 @@ class SiteTakeoverTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aReplicatedCopyThatIsBeingReseededCanBePromotedWithAWitness() throws Exception {
         promoteWhileSeeding("raft", true);
     }
@@ -162,6 +166,7 @@ class SiteTakeoverTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("full")
+    @Tag("dr")
     void aGroupThatTheSurvivingSiteCreatesIsWritableAndLaterMirrored(boolean hasWitness)
             throws Exception {
         try (TwoSites sites = new TwoSites(directory, "single", "single")) {
@@ -184,6 +189,7 @@ class SiteTakeoverTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aLostCopyIsNotMistakenForANewGroupWithAWitness() throws Exception {
         try (TwoSites sites = new TwoSites(directory, "single", "single")) {
             sites.addWitness();

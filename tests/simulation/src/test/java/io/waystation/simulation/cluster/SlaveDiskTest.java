@@ -24,6 +24,7 @@ import java.nio.file.Path;
 
 /** A slave's disk report reaches the master's retention. */
 @Tag("full")
+@Tag("simulation")
 final class SlaveDiskTest {
     @Test
     void aFullSlaveDiskTrimsConsumedMessages(@TempDir Path directory) throws Exception {

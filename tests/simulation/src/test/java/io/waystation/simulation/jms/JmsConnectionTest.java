@@ -278,6 +278,7 @@ final class JmsConnectionTest {
 
     @Test
     @Tag("full")
+    @Tag("simulation")
     void fanOutWaitsForCommits() {
         IntStream.range(0, 500).forEach(i -> client.open(TOPIC));
         List<CompletableFuture<JmsFields>> sends =

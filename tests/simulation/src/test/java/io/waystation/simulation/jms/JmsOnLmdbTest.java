@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 
 /** A backlog in the real store, where retention can stop in the middle of a record. */
 @Tag("full")
+@Tag("simulation")
 final class JmsOnLmdbTest {
     private static final JmsAddress QUEUE = JmsAddress.queue("backlog");
     private static final int BATCH = 1_000;

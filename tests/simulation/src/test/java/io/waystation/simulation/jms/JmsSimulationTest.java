@@ -35,6 +35,7 @@ import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsProtocol;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
@@ -50,6 +51,7 @@ import java.util.stream.Stream;
  * A producer, workers that consume and produce in local and XA transactions, and a final consumer,
  * through crashes, lost masterships, truncated logs, refused writes, lost sockets and retention.
  */
+@Tag("simulation")
 final class JmsSimulationTest {
     private static final JmsAddress IN = JmsAddress.queue("IN");
     private static final JmsAddress OUT = JmsAddress.queue("OUT");

@@ -20,6 +20,7 @@ import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.TopicConfig;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,6 +36,7 @@ import java.util.stream.LongStream;
  * After any request the group still sends, retries, schedules and restarts, and everything it has
  * stored can be decoded. {@code -Dseed=} sets the first seed, {@code -Dseeds=} their number.
  */
+@Tag("simulation")
 final class BoundaryPropertyTest {
     private static final int ROUNDS = 4;
     private static final int REQUESTS_PER_ROUND = 500;

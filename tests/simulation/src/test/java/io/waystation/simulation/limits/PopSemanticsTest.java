@@ -165,6 +165,7 @@ final class PopSemanticsTest {
 
     @Test
     @Tag("full")
+    @Tag("simulation")
     void findsAMatchBehind300000Messages() {
         for (int i = 0; i < 30; i++) {
             sendUnwanted();
@@ -178,6 +179,7 @@ final class PopSemanticsTest {
 
     @Test
     @Tag("full")
+    @Tag("simulation")
     void redeliversLargeMessagesThatExpireTogether() {
         String large = "x".repeat(3 << 20);
         for (int i = 0; i < 200; i++) {

@@ -12,6 +12,7 @@ import io.waystation.simulation.site.LeaseSimulation.Bug;
 import io.waystation.simulation.site.LeaseSimulation.Cable;
 import io.waystation.spi.WaystationException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 
+@Tag("dr")
 class SiteLeaseTest {
     private static final int SEEDS = Boolean.getBoolean("waystation.full") ? 2_000 : 100;
 

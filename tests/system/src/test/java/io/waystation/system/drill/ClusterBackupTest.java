@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 /** The procedures of docs/backup.md on three real nodes. */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 @Tag("full")
+@Tag("recovery")
 final class ClusterBackupTest {
     private static final String TOPIC = "orders";
     private static final int GROUPS = 3;

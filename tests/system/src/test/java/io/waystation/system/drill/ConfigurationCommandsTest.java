@@ -34,6 +34,7 @@ import java.util.Random;
         matches = "rocketmq",
         disabledReason = "commands of the node")
 @Tag("full")
+@Tag("cluster")
 final class ConfigurationCommandsTest {
     private static final String KEY = "group.g1.minInSync";
     private static final String STRATEGY = "group.g1.strategy";

@@ -90,6 +90,7 @@ final class DisasterRecoveryTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void clientsFollowAnAutomaticFailoverAndTheFailback() throws Exception {
         try (LocalSites sites = new LocalSites()) {
             String nameServers = sites.start("--nodes 1 --groups 3 --strategy sync --witness");
@@ -125,6 +126,7 @@ final class DisasterRecoveryTest {
     @ParameterizedTest
     @ValueSource(strings = {"sync", "raft"})
     @Tag("full")
+    @Tag("dr")
     void aReplicatedSiteIsReseededAndItsLostMessagesAreRepublished(String strategy)
             throws Exception {
         try (LocalSites sites = new LocalSites()) {
@@ -162,6 +164,7 @@ final class DisasterRecoveryTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aSiteWhoseReplicasChangedIsSeededInPlace() throws Exception {
         try (LocalSites sites = new LocalSites()) {
             String atA =
@@ -192,6 +195,7 @@ final class DisasterRecoveryTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void theRunbookWorksAsPrinted() throws Exception {
         String manual = Files.readString(Locations.root().resolve("docs/disaster-recovery.md"));
         List<String> commands =
@@ -221,6 +225,7 @@ final class DisasterRecoveryTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void twoActiveSitesShareUsersAndKeepALocalFirstTopicLocal() throws Exception {
         try (LocalSites sites = new LocalSites()) {
             String[] nameServers =
@@ -278,6 +283,7 @@ final class DisasterRecoveryTest {
 
     @Test
     @Tag("full")
+    @Tag("dr")
     void aFullMirrorDiskIsReportedAndDoesNotHarmThePrimary(@TempDir Path keys) throws Exception {
         SharedLinkKey key = SharedLinkKey.create(keys);
         int port = FreePorts.row(2);

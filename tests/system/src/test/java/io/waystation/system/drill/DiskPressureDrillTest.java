@@ -34,6 +34,7 @@ import java.util.Optional;
 
 /** A cluster of one node, with the default retention, on a small file system that fills up. */
 @Tag("full")
+@Tag("node")
 final class DiskPressureDrillTest {
     private static final MessageQueue QUEUE = new MessageQueue("orders", "g1", 0);
     private static final Message MESSAGE = Message.of(QUEUE.topic(), "x".repeat(250_000));

@@ -38,12 +38,14 @@ final class DrillTest {
 
     @Test
     @Tag("full")
+    @Tag("drills")
     void syncLosesNothingWhenItsMasterIsKilledOrCutOff() throws Exception {
         check("sync", "kill-master,deaf,kill,cut", 4, false);
     }
 
     @Test
     @Tag("full")
+    @Tag("drills")
     void syncLosesNothingWhenPacketsAreDroppedBetweenItsMastersMachineAndOthers() throws Exception {
         Prerequisites.require(CommandLine.canRunApart(), "needs ip and network namespaces");
         check("sync", "deaf,cut", 2, true);
@@ -51,6 +53,7 @@ final class DrillTest {
 
     @Test
     @Tag("full")
+    @Tag("drills")
     void raftLosesNothingWhenItsMasterIsKilled() throws Exception {
         check("raft", "kill-master,kill", 2, false);
     }
@@ -73,6 +76,7 @@ final class DrillTest {
 
     @Test
     @Tag("full")
+    @Tag("drills")
     void losingOnlyTheLinkOrTheWitnessCausesNoSiteFailover() throws Exception {
         checkSites("link-cut,witness-cut", 2);
     }
@@ -96,6 +100,7 @@ final class DrillTest {
     }
 
     @Tag("full")
+    @Tag("drills")
     @ParameterizedTest
     @ValueSource(strings = {"sync", "raft"})
     void failsOverWithTlsEverywhere(String strategy) throws Exception {
@@ -115,6 +120,7 @@ final class DrillTest {
     @ParameterizedTest
     @CsvSource({"sync, 5", "raft, 3"})
     @Tag("full")
+    @Tag("drills")
     void nothingIsLostWithAWholeZone(String strategy, int nodes) throws Exception {
         JsonNode report =
                 drill(

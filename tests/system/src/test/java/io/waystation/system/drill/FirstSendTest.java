@@ -25,6 +25,7 @@ import java.util.Map;
 
 /** The first send to a new topic happens while its broker group has no master. */
 @Tag("full")
+@Tag("cluster")
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",

@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
  * Prints how long each was interrupted. {@code -Ddrill.strategy} selects the strategy.
  */
 @Tag("full")
+@Tag("drills")
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",

@@ -120,6 +120,7 @@ final class FullDiskTest {
 
     @Test
     @Tag("full")
+    @Tag("node")
     void losesNothingWhenOthersFillTheDiskAndTheNodeIsKilled() {
         try (MessageServer server = start()) {
             KillDrill drill = new KillDrill(server, 2, () -> makeRoomOnceStarted(server));
@@ -166,6 +167,7 @@ final class FullDiskTest {
 
     @Test
     @Tag("full")
+    @Tag("node")
     void goesOnByItselfWhenRetentionMakesRoom() {
         try (MessageServer server = start("broker.retention.diskPercent=60");
                 RocketClient client = ClientVersion.V5_5_0.connect(server.nameServer())) {

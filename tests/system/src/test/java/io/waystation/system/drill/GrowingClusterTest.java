@@ -21,6 +21,7 @@ import java.util.Set;
         matches = "rocketmq",
         disabledReason = "commands of the node")
 @Tag("full")
+@Tag("cluster")
 final class GrowingClusterTest {
     private static final String FIRST = "n1";
     private static final List<String> OTHERS = List.of("n2", "n3");

@@ -55,6 +55,7 @@ import java.util.stream.Stream;
         matches = "rocketmq",
         disabledReason = "RocketMQ has no plugins")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("cluster")
 final class HotPluginTest {
     private static final int REPLACEMENTS =
             Integer.getInteger(

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * kill -9 at random moments under load: once, 5 times in the full tier, or {@code -Dkills=50};
  * {@code -Dseed=} repeats the moments of a run.
  */
+@Tag("drills")
 final class KillUnderLoadTest {
 
     @Test

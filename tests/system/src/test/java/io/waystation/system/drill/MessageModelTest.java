@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * A node beside a model of what RocketMQ promises, through kill -9: 2 times, or {@code
  * -Dmodel.kills=50}; {@code -Dseed=} repeats the operations of a run.
  */
+@Tag("drills")
 final class MessageModelTest {
 
     @Test

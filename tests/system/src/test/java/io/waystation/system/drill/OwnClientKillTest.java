@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Our own producers through kill -9 of their node: they wait for it, and lose nothing. */
 @Tag("full")
+@Tag("drills")
 final class OwnClientKillTest {
     private static final String TOPIC = "T-own-kill";
     private static final int KILLS = Math.max(1, Integer.getInteger("kills", 4) / 2);

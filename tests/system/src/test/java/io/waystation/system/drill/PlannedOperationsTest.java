@@ -42,6 +42,7 @@ import java.util.concurrent.TimeUnit;
         disabledReason = "commands of the node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("cluster")
 final class PlannedOperationsTest {
     private static final String GROUP = ThreeNodes.GROUP;
     private static final String STRATEGY = "group.g1.strategy";

@@ -52,6 +52,7 @@ import java.util.stream.Stream;
         matches = "rocketmq",
         disabledReason = "commands of the node")
 @Tag("full")
+@Tag("recovery")
 final class QuarantineCommandTest {
     private static final String TOPIC = "Divergent";
     private static final Duration LIMIT = ThreeNodes.LIMIT;

@@ -29,6 +29,7 @@ import java.util.Map;
         disabledReason = "commands of the node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("cluster")
 final class RaftOperationsTest {
     private static final String GROUP = ThreeNodes.GROUP;
 

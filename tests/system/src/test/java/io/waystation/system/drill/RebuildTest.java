@@ -44,6 +44,7 @@ import java.util.stream.Stream;
         matches = "rocketmq",
         disabledReason = "a command of the node")
 @Tag("full")
+@Tag("recovery")
 final class RebuildTest {
     private static final String TOPIC = "Rebuilt";
     private static final Duration LIMIT = ThreeNodes.LIMIT;

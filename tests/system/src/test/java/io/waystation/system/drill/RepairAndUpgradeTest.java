@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 
 /** A cluster is grown, repaired and upgraded by the commands that an operator uses. */
 @Tag("full")
+@Tag("upgrade")
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",

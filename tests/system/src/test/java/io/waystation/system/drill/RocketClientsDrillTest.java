@@ -38,6 +38,7 @@ import java.util.Map;
         matches = "rocketmq",
         disabledReason = "a cluster of nodes")
 @Tag("full")
+@Tag("drills")
 final class RocketClientsDrillTest {
     private static final int RATE = 400;
     private static final Duration LIMIT = Duration.ofHours(1);

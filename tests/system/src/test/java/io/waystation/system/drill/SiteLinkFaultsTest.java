@@ -38,6 +38,7 @@ import java.util.TreeSet;
 
 /** The loss limit and a misconfigured mirror, on real nodes behind relays with 50 ms of delay. */
 @Tag("full")
+@Tag("dr")
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq", disabledReason = "two sites")
 final class SiteLinkFaultsTest {
     private static final String TOPIC = "orders";

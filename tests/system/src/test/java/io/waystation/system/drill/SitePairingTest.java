@@ -30,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Two clusters that are paired on the command line, through a failover and the republishing. */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 @Tag("full")
+@Tag("dr")
 final class SitePairingTest {
     private static final String TOPIC = "orders";
     private static final String NODE = "n1";

@@ -39,6 +39,7 @@ import java.util.stream.IntStream;
         matches = "rocketmq",
         disabledReason = "commands of the node")
 @Tag("full")
+@Tag("recovery")
 final class UncleanElectionTest {
     private static final String TOPIC = "Given-up";
     private static final String READERS = "Readers";

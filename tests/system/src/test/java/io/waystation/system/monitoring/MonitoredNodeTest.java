@@ -143,6 +143,7 @@ class MonitoredNodeTest {
 
     @Test
     @Tag("full")
+    @Tag("node")
     void prometheusEvaluatesTheAlertRulesAndTheDashboard(@TempDir Path directory) throws Exception {
         String program = System.getProperty("prometheus", "/usr/bin/prometheus");
         Prerequisites.require(

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 /** What an operator sees when a new node is started, stopped and set up. */
 @Tag("full")
+@Tag("packages")
 class FirstRunTest {
     @AutoClose
     private final MessageServer node = ServerKind.WAYSTATION.create(ServerSettings.defaults());

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * -Dpackages.reuse=true} keeps the packages of the previous run.
  */
 @Tag("full")
+@Tag("packages")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class PackagesTest {
     private static final Path PACKAGES = Locations.root().resolve("tests/system/target/packages");

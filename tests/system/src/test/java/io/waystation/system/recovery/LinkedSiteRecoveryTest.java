@@ -3,7 +3,6 @@ package io.waystation.system.recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.system.drill.Runbook;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.drill.cluster.FreePorts;
@@ -13,6 +12,7 @@ import io.waystation.system.client.Producer;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.client.Sent;
 import io.waystation.system.drill.LocalSites;
+import io.waystation.system.drill.Runbook;
 import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine;
 
@@ -84,7 +84,7 @@ final class LinkedSiteRecoveryTest {
             assertEquals(1, preview.code());
             assertTrue(preview.err().contains("lacks all that site b wrote"), preview::toString);
             String failover = String.join(" ", Runbook.command("DR_NO_PRIMARY", "a"));
-assertTrue(sites.json("a1", failover).at("/0/changed").asBoolean());
+            assertTrue(sites.json("a1", failover).at("/0/changed").asBoolean());
 
             send(nameServers[0], "g1");
         }

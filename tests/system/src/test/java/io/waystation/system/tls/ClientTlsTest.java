@@ -93,6 +93,7 @@ class ClientTlsTest {
     }
 
     @Tag("full")
+    @Tag("clients")
     @ParameterizedTest
     @EnumSource(names = {"V4_9_8", "V5_5_0"})
     void rocketMqClientsVerifyTheCertificate(ClientVersion version) throws Exception {
@@ -171,6 +172,7 @@ class ClientTlsTest {
 
     @Test
     @Tag("full")
+    @Tag("clients")
     void aWrongPasswordStopsTheStartAndCreatesNothing() throws IOException {
         try (MessageServer refused = node(Files.writeString(directory.resolve("wrong"), "other"))) {
             assertContains(

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 
 /** Follows docs/tls.md on three running nodes, while a producer sends. */
 @Tag("full")
+@Tag("cluster")
 class RunningClusterTlsTest {
     private static final String PASSWORD = "correct horse 7";
     private final ThreeNodes nodes =

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import java.util.concurrent.TimeUnit;
 
 @Tag("full")
+@Tag("jms")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class CamelTest {
     @Test

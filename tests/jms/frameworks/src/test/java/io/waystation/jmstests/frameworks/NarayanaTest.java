@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 
 /** The queue and the database agree after either side crashes during a two-phase commit. */
 @Tag("full")
+@Tag("jms")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class NarayanaTest {
     private final TestCluster cluster = TestCluster.shared();

@@ -1,0 +1,67 @@
+package io.waystation.system.server;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestWatcher;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Deletes the node directories of a test class that has passed; those of a failed one stay, with
+ * their logs. JUnit loads it as a service. It relies on classes running one at a time. Thread-safe.
+ */
+public final class TestData implements TestWatcher, AfterAllCallback {
+    private static final Set<Path> DIRECTORIES = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean hasFailure;
+
+    static Path register(Path directory) {
+        DIRECTORIES.add(directory);
+        return directory;
+    }
+
+    /** Keeps a directory that later test classes use too. */
+    public static void keep(Path directory) {
+        DIRECTORIES.remove(directory);
+    }
+
+    @Override
+    public void testFailed(ExtensionContext context, @Nullable Throwable cause) {
+        hasFailure = true;
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) throws IOException {
+        hasFailure |= context.getExecutionException().isPresent();
+        if (context.getRequiredTestClass().isMemberClass()) {
+            return;
+        }
+        List<Path> ofClass = List.copyOf(DIRECTORIES);
+        DIRECTORIES.clear();
+        boolean isKept = hasFailure || Boolean.getBoolean("waystation.keepData");
+        hasFailure = false;
+        if (!isKept) {
+            for (Path directory : ofClass) {
+                delete(directory);
+            }
+        }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (Stream<Path> tree = Files.walk(directory)) {
+                for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(path);
+                }
+            }
+        }
+    }
+}
