@@ -185,7 +185,7 @@ public record RecoveryRules(
         }
         if (!commitsWholeLog(group)) {
             return "the last messages of the lost master; those that a survivor has move to the"
-                       + " quarantine";
+                    + " quarantine";
         }
         boolean isAsync = group.options().getOrDefault("strategy", strategy(group)).equals(ASYNC);
         return isAsync && survivors.stream().noneMatch(node -> node.equals(group.master()))

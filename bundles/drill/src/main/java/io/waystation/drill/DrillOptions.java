@@ -54,7 +54,7 @@ public record DrillOptions(
                 && plan.placement().stream().anyMatch(group -> group.nodes().size() < 3)) {
             throw new IllegalArgumentException(
                     "disk faults need three replicas of each group: use at least three nodes, and"
-                        + " sync, async or raft");
+                            + " sync, async or raft");
         }
         faults = List.copyOf(faults);
     }

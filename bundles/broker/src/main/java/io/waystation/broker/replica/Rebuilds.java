@@ -56,7 +56,7 @@ public final class Rebuilds {
         if (reopen != null) {
             LOG.warn(
                     "Group {}: no healthy replica can provide a copy; rejoining with the damaged"
-                        + " store",
+                            + " store",
                     engine.setup().group());
             reopen.run();
         }

@@ -1,6 +1,5 @@
 package io.waystation.controller.node;
 
-
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupRecord;

@@ -94,8 +94,8 @@ final class Inquiries implements MastershipAdmin {
             asked.result.completeExceptionally(
                     retry(
                             "The controller has no leader. Start a majority of the voters; if they"
-                                + " have lost their data, run 'waystation cluster recover' on a"
-                                + " surviving voter"));
+                                    + " have lost their data, run 'waystation cluster recover' on a"
+                                    + " surviving voter"));
             return;
         }
         voters.get().forEach(voter -> ports.send(voter, new Inquiry(number)));

@@ -144,7 +144,7 @@ class ControllerDatabaseTest {
         execute(
                 folder,
                 "DELETE FROM key_values; UPDATE agreement SET version = 4; DELETE FROM applied;"
-                    + " INSERT INTO applied VALUES (6)");
+                        + " INSERT INTO applied VALUES (6)");
 
         try (ControllerDatabase database = ControllerDatabase.open(folder)) {
             assertEquals(
@@ -196,7 +196,7 @@ class ControllerDatabaseTest {
                 try (ResultSet row =
                         statement.executeQuery(
                                 "SELECT log_index, record FROM applied, broker_group WHERE"
-                                    + " log_index >= 0")) {
+                                        + " log_index >= 0")) {
                     row.next();
                     ByteBuffer record = ByteBuffer.wrap(row.getBytes(2));
                     misfits += RecordCodec.decode(record).version() == row.getLong(1) ? 0 : 1;

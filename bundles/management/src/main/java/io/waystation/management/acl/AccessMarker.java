@@ -26,12 +26,12 @@ record AccessMarker(Path file) {
                 DurableFiles.replace(
                         file,
                         "# Written by Waystation. Access control is on: if the client users are"
-                            + " lost, this node refuses all clients.\n");
+                                + " lost, this node refuses all clients.\n");
             }
         } catch (IOException e) {
             LOG.warn(
                     "Failed to write {}. If the data directory is lost, this node starts without"
-                        + " access control: {}",
+                            + " access control: {}",
                     file,
                     e.toString());
         }

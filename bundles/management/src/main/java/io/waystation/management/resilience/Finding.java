@@ -33,7 +33,7 @@ public record Finding(
         NO_CONTROLLER(
                 Severity.ERROR,
                 "The controller has no leader. Start a majority of the voters. If they have lost"
-                    + " their data, run 'waystation cluster recover' on a surviving voter."),
+                        + " their data, run 'waystation cluster recover' on a surviving voter."),
         NO_MASTER(Severity.ERROR, "Group {0} has no master."),
         OUT_OF_SYNC(Severity.WARNING, "Group {0} has replicas that are not in sync: {1}."),
         STANDALONE(

@@ -108,7 +108,7 @@ public final class H2Database implements AutoCloseable {
         }
         LOG.error(
                 "The database {} is damaged and is replaced by an empty one. The old file is kept"
-                    + " as {}. Check the disk. Cause: {}",
+                        + " as {}. Check the disk. Cause: {}",
                 file,
                 kept,
                 damage.getMessage());

@@ -16,7 +16,7 @@ import java.io.PrintWriter;
         description = {
             "Checks whether the cluster survives the loss of any node and of any zone.",
             "Exit code 1: it does not, a node or voter is down, or an alarm reports a fault. A"
-                + " single zone is not a failure."
+                    + " single zone is not a failure."
         })
 final class CheckCommand extends ConsoleCommand {
     @Override

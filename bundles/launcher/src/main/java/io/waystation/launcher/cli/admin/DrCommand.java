@@ -122,7 +122,7 @@ public final class DrCommand extends CommandGroup {
             name = "failover",
             description =
                     "Makes a site the primary after the other one is lost. Without --yes, previews"
-                        + " the loss.")
+                            + " the loss.")
     static final class Failover extends Move {
         @Override
         public void run(ApiClient client) {

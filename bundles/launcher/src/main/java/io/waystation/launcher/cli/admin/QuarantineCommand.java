@@ -28,7 +28,7 @@ import java.util.stream.Stream;
         name = "quarantine",
         description =
                 "Manages the log tails and stores that failovers, rebuilds and removals took out of"
-                    + " use.",
+                        + " use.",
         subcommands = {
             QuarantineCommand.ListTails.class,
             QuarantineCommand.Export.class,

@@ -34,8 +34,8 @@ final class StorageSettings {
                             new Whole(2_000, 3_600_000),
                             10_000,
                             "Time without progress of the disk after which this node raises an"
-                                + " alarm and hands its masters and controller leadership to"
-                                + " healthy nodes."),
+                                    + " alarm and hands its masters and controller leadership to"
+                                    + " healthy nodes."),
                     Setting.node(
                             "store.segment.bytes",
                             new Whole(MIB, 16 * GIB),
