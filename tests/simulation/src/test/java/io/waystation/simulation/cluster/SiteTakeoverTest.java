@@ -190,6 +190,27 @@ class SiteTakeoverTest {
     @Test
     @Tag("full")
     @Tag("dr")
+    void aCutLinkAloneDoesNotMakeASiteThePrimaryOfANewGroup() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
+            sites.start();
+            sites.a.link().switchover(GROUP, "b");
+            sites.cut("a", "b");
+            long endNs = System.nanoTime() + 3 * TwoSites.LEASE_NS;
+
+            SiteGroup added = sites.b.addGroup(ADDED);
+
+            sites.await(
+                    "three leases without a write",
+                    () -> {
+                        assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, send(added));
+                        return System.nanoTime() - endNs > 0;
+                    });
+        }
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("dr")
     void aLostCopyIsNotMistakenForANewGroupWithAWitness() throws Exception {
         try (TwoSites sites = new TwoSites(directory, "single", "single")) {
             sites.addWitness();
