@@ -96,6 +96,9 @@
     <felix.configadmin.version>1.9.26</felix.configadmin.version>
     <felix.fileinstall.version>3.7.4</felix.fileinstall.version>
     <picocli.version>4.7.7</picocli.version>
+    <angus-mail.version>2.0.5</angus-mail.version>
+    <micrometer.version>1.17.0</micrometer.version>
+    <jsonschema-generator.version>4.38.0</jsonschema-generator.version>
     <javax.jms.version>2.0.1</javax.jms.version>
     <jakarta.jms.version>3.1.0</jakarta.jms.version>
     <junit.version>5.14.1</junit.version>

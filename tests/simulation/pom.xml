@@ -90,7 +90,32 @@
       <version>1.0.0</version>
       <scope>test</scope>
     </dependency>
-    <!-- Their own classes alone, for the check of the layers. -->
+    <!-- The libraries that the management bundle embeds, for whole nodes in one process. -->
+    <dependency>
+      <groupId>org.eclipse.angus</groupId>
+      <artifactId>angus-mail</artifactId>
+      <version>${angus-mail.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.victools</groupId>
+      <artifactId>jsonschema-generator</artifactId>
+      <version>${jsonschema-generator.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Their own classes alone, for those nodes and the check of the layers. -->
     <dependency>
       <groupId>io.waystation</groupId>
       <artifactId>waystation-management</artifactId>
