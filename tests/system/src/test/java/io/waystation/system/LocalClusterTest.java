@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
-import io.waystation.system.server.Locations;
+import io.waystation.system.server.ServerKind;
 
 import jdk.jfr.consumer.RecordingFile;
 
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,8 +40,7 @@ final class LocalClusterTest {
 
     @BeforeEach
     void makeFolder() throws Exception {
-        Files.createDirectories(Locations.servers());
-        folder = Files.createTempDirectory(Locations.servers(), "local-cluster");
+        folder = ServerKind.WAYSTATION.emptyFolder();
     }
 
     @AfterEach

@@ -3,12 +3,11 @@ package io.waystation.system.drill;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.system.server.CommandLine;
-import io.waystation.system.server.Locations;
+import io.waystation.system.server.ServerKind;
 
 import org.awaitility.Awaitility;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,8 +18,7 @@ public final class LocalSites implements AutoCloseable {
     private final Path directory;
 
     public LocalSites() throws IOException {
-        directory =
-                Files.createTempDirectory(Files.createDirectories(Locations.servers()), "sites");
+        directory = ServerKind.WAYSTATION.emptyFolder();
     }
 
     /** Starts both sites, and returns the name servers of the READY line. */

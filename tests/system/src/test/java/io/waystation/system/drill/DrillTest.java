@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
-import io.waystation.system.server.Locations;
 import io.waystation.system.server.Prerequisites;
+import io.waystation.system.server.ServerKind;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,8 +155,7 @@ final class DrillTest {
     }
 
     private static JsonNode drill(boolean isApart, String... options) throws Exception {
-        Files.createDirectories(Locations.servers());
-        Path folder = Files.createTempDirectory(Locations.servers(), "drill");
+        Path folder = ServerKind.WAYSTATION.emptyFolder();
         Path json = folder.resolve("report.json");
         List<String> command =
                 new ArrayList<>(

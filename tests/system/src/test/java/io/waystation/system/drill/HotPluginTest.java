@@ -14,6 +14,7 @@ import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.NodeStatus;
 import io.waystation.system.server.Locations;
+import io.waystation.system.server.ServerKind;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -77,8 +78,7 @@ final class HotPluginTest {
 
     @BeforeAll
     void start() throws IOException {
-        Files.createDirectories(Locations.servers());
-        folder = Files.createTempDirectory(Locations.servers(), "hot-plugin");
+        folder = ServerKind.WAYSTATION.emptyFolder();
         installation = folder.resolve("installation");
         copy(Locations.installation(), installation);
         plugin = jarIn(installation.resolve("plugins"), "master-slave");
