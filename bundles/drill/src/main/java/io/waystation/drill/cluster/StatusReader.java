@@ -27,6 +27,8 @@ final class StatusReader implements AutoCloseable {
     /** A paused node does not answer: nobody should wait long for it. */
     private static final int ANSWER_MS_MAX = 1_000;
 
+    private final Path keys;
+    private volatile Optional<Credentials> credentials;
     private final Waystation client;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -34,17 +36,26 @@ final class StatusReader implements AutoCloseable {
      * @param keys file with the keys of a client user who may administer; it can be absent
      */
     StatusReader(String nameServers, Path keys, TlsOptions tls) {
-        Optional<Credentials> credentials = credentials(keys);
+        this.keys = keys;
+        credentials = read(keys);
         client =
                 Waystation.connect(
                         ClientOptions.of(nameServers)
                                 .tls(tls)
-                                .credentials(() -> credentials)
+                                .credentials(this::credentials)
                                 .connectTimeoutMs(ANSWER_MS_MAX)
                                 .callTimeoutMs(ANSWER_MS_MAX));
     }
 
-    private static Optional<Credentials> credentials(Path keys) {
+    /** A restored node creates the file at its first start, with access control already on. */
+    private Optional<Credentials> credentials() {
+        if (credentials.isEmpty()) {
+            credentials = read(keys);
+        }
+        return credentials;
+    }
+
+    private static Optional<Credentials> read(Path keys) {
         try {
             return Files.exists(keys) ? Optional.of(Credentials.read(keys)) : Optional.empty();
         } catch (IOException e) {
