@@ -36,7 +36,7 @@ record Step(Kind kind, List<String> arguments) {
         MOVE,
         /** NODE FILES HOW NUMBER: see {@link FileDamage}. */
         DAMAGE,
-        /** NODE: no fsync completes until the recovery. */
+        /** NODE: no fsync completes until the recovery or its next start. */
         STALL,
         /** NODE HOURS: kills it, and sets its clock wrong for the rest of the run. */
         SKEW,

@@ -125,6 +125,8 @@ public final class EmbeddedNode {
      * @param brokerDelay by which the broker starts after the voter, as when it opens large stores
      */
     public Optional<String> start(Duration brokerDelay) throws Exception {
+        // A start blocks until the disk responds, and would block the caller with it.
+        disk.resume();
         partitions.setIsolated(id, false);
         try {
             api = CapturedLogs.within(log, () -> activate(brokerDelay));
