@@ -30,6 +30,10 @@ record FileDamage(Target target, Effect effect, int seed) {
         }
 
         static Target of(String path) {
+            if (path.endsWith("lock.mdb")) {
+                // LMDB rewrites its lock files, so they would waste half of the store's accidents.
+                return OTHER;
+            }
             return Stream.of(values())
                     .filter(target -> path.matches(target.pattern))
                     .findFirst()
@@ -46,15 +50,16 @@ record FileDamage(Target target, Effect effect, int seed) {
 
     /** Damages a byte that is in use, and returns a description. */
     String apply(Path data) throws IOException {
-        List<String> names =
+        List<String> all =
                 DiskImage.of(data).files().entrySet().stream()
-                        .filter(file -> Target.of(file.getKey()) == target)
                         .filter(file -> file.getValue().chars().anyMatch(value -> value != 0))
                         .map(file -> file.getKey())
                         .toList();
-        if (names.isEmpty()) {
-            return "no such file";
+        if (all.isEmpty()) {
+            return "nothing: the disk is empty";
         }
+        List<String> targeted = all.stream().filter(name -> Target.of(name) == target).toList();
+        List<String> names = targeted.isEmpty() ? all : targeted;
         SplittableRandom random = new SplittableRandom(seed);
         String name = names.get(random.nextInt(names.size()));
         Path file = data.resolve(name);

@@ -53,6 +53,7 @@ final class ScenarioRunner implements AutoCloseable {
             DiskImage.delete(homes);
             DiskImage.delete(volume);
         }
+        System.out.println(name + " passed");
         if (Boolean.getBoolean("accidents.verbose")) {
             Files.write(log, transcript.eventsAndLogs());
         }
