@@ -32,6 +32,9 @@ final class Failover {
      */
     private volatile int chosenEpoch;
 
+    private boolean wasPeerReachable;
+    private long peerReturnedNs;
+
     Failover(LinkContext context, PrimaryWatch primary, Seeding seeding, NewGroups newGroups) {
         this.context = context;
         this.primary = primary;
@@ -180,6 +183,7 @@ final class Failover {
     synchronized void promoteIfPrimaryIsLost() {
         SiteStatus own = context.status();
         if (context.options().witness() == null
+                || hasPeerJustReturned()
                 || !own.isMaster()
                 || own.role() != SiteRole.MIRROR) {
             return;
@@ -207,6 +211,20 @@ final class Failover {
         } else if (vote != Vote.LEASED) {
             throw refused(vote);
         }
+    }
+
+    /**
+     * A returning primary gets one lease period to obtain its lease. Otherwise a mirror that was
+     * too far behind would fetch until the loss is within the limit, and then drop the rest.
+     */
+    private boolean hasPeerJustReturned() {
+        boolean isReachable = context.peer().isPresent();
+        long nowNs = System.nanoTime();
+        if (isReachable && !wasPeerReachable) {
+            peerReturnedNs = nowNs;
+        }
+        wasPeerReachable = isReachable;
+        return isReachable && nowNs - peerReturnedNs < context.options().limits().leaseNs();
     }
 
     private Vote revoke(long logId, int epoch, long bytes) {

@@ -274,6 +274,32 @@ class SiteFencingTest {
         assertEquals(ResponseCode.SUCCESS, sites.b.trySend("promoted").code());
     }
 
+    /** The returning primary reaches no voter, so the mirror takes over in the end. */
+    @Test
+    @Tag("full")
+    @Tag("dr")
+    void aReturningPrimaryHasOneLeasePeriodToGetItsLease() throws Exception {
+        sites.limits =
+                new LinkOptions.Limits(50_000, LinkOptions.LagAction.ALARM, 0, TwoSites.LEASE_NS);
+        sites.addWitness();
+        sites.start();
+        sites.cut("a", "b");
+        Map<Long, String> expected = sites.a.send("x".repeat(10_000), 10);
+        sites.a.stopLinks();
+        sites.heal();
+        sites.await("the denial", () -> sites.b.state().detail().contains("dr.lag.bytesMax"));
+        sites.cutConnections("a", "b");
+        sites.cutConnections("a", "w");
+
+        long returnedNs = System.nanoTime();
+        sites.a.startLinks();
+        sites.await("the failover", () -> sites.b.status().role() == SiteRole.PRIMARY);
+
+        assertTrue(System.nanoTime() - returnedNs >= TwoSites.LEASE_NS, "The mirror did not wait");
+        sites.await("the new primary's lease", () -> sites.b.status().obstacle().isEmpty());
+        assertEquals(expected, sites.b.read());
+    }
+
     private static void assertSendRefused(LinkedSite site, String reason) throws Exception {
         RemotingCommand response = site.trySend("refused");
         assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, response.code());

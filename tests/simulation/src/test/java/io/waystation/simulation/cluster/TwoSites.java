@@ -127,10 +127,15 @@ final class TwoSites implements AutoCloseable {
 
     /** Drops all traffic between two of a, b and w. */
     void cut(String first, String second) {
+        cutConnections(first, second);
+        cutConnections(second, first);
+    }
+
+    /** Drops only the connections that one site opens to the other or to w. */
+    void cutConnections(String from, String to) {
         relays.forEach(
                 (route, relay) -> {
-                    if (route.startsWith(first + ">" + second)
-                            || route.startsWith(second + ">" + first)) {
+                    if (route.startsWith(from + ">" + to)) {
                         Stream.of(TcpRelay.Direction.values()).forEach(relay::hold);
                         relay.reset();
                     }
