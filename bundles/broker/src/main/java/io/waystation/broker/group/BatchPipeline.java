@@ -47,12 +47,16 @@ final class BatchPipeline {
     /** So long does a batch that nobody waits for stay open for others. */
     private static final long LEISURE_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** How often a batch that waits for a hand-over checks whether that has failed. */
+    private static final long HAND_OVER_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final Overlay overlay;
     private final OpenOffsets offsets;
     private final Consumer<WaystationException> failure;
     private final BooleanSupplier isDiskFull;
+    private final BooleanSupplier isHandingOver;
     private final BatchBuilder builder = new BatchBuilder(BUILDER_BYTES);
     private final ArrayDeque<Uncommitted> uncommitted = new ArrayDeque<>();
     private List<Completion> waiting = new ArrayList<>();
@@ -63,7 +67,7 @@ final class BatchPipeline {
     /** Whether the open batch goes as soon as it may. */
     private boolean isUrgent;
 
-    /** Whether the open batch waits for the throttle of a DR link. */
+    /** Whether the open batch waits for the throttle of a DR link, or for a hand-over. */
     private boolean isDelayed;
 
     /** Whether the log has taken what was proposed last. */
@@ -119,6 +123,8 @@ final class BatchPipeline {
     /**
      * @param failure told when the replica breaks
      * @param isDiskFull whether want of space is why the replica takes nothing
+     * @param isHandingOver whether the open batch must wait, so that the successor gets the whole
+     *     log
      */
     BatchPipeline(
             SerialExecutor executor,
@@ -126,13 +132,15 @@ final class BatchPipeline {
             Overlay overlay,
             OpenOffsets offsets,
             Consumer<WaystationException> failure,
-            BooleanSupplier isDiskFull) {
+            BooleanSupplier isDiskFull,
+            BooleanSupplier isHandingOver) {
         this.executor = executor;
         this.clock = clock;
         this.overlay = overlay;
         this.offsets = offsets;
         this.failure = failure;
         this.isDiskFull = isDiskFull;
+        this.isHandingOver = isHandingOver;
     }
 
     /**
@@ -203,13 +211,18 @@ final class BatchPipeline {
         }
         long delayNs = replica instanceof MasterReplica master ? master.delayNs() : 0;
         if (delayNs > 0) {
-            long delayed = number;
-            isDelayed = true;
-            executor.schedule(delayNs, () -> endDelay(delayed));
+            delay(delayNs);
         } else {
             isUrgent = true;
             executor.execute(this::sealUnlessItMayGrow);
         }
+    }
+
+    private void delay(long delayNs) {
+        long delayed = number;
+        isUrgent = false;
+        isDelayed = true;
+        executor.schedule(delayNs, () -> endDelay(delayed));
     }
 
     private void endDelay(long delayed) {
@@ -384,7 +397,12 @@ final class BatchPipeline {
     private void sealUnlessItMayGrow() {
         boolean mayGrow =
                 !isUrgent || (unanswered >= SMALL_BATCHES_MAX && openLength() < SMALL_BYTES);
-        if (isOpen && !mayGrow) {
+        if (!isOpen || mayGrow) {
+            return;
+        }
+        if (isHandingOver.getAsBoolean()) {
+            delay(HAND_OVER_POLL_NS);
+        } else {
             seal();
         }
     }

@@ -162,6 +162,11 @@ final class DecisionWatch implements Mastership {
     }
 
     @Override
+    public boolean isHandingOver() {
+        return controller.isHandingOver();
+    }
+
+    @Override
     public void changeStrategy(NextEra next) {
         controller.changeStrategy(next);
     }

@@ -93,7 +93,8 @@ public final class GroupEngine {
                         overlay,
                         openOffsets,
                         participation::fail,
-                        this::isDiskFull);
+                        this::isDiskFull,
+                        this::isHandingOver);
         commands = new CommandQueue(executor, participation, site, pipeline);
         applier = new Applier(store, state, site.state());
         arrivals = new Arrivals(this::arrived);
@@ -308,6 +309,12 @@ public final class GroupEngine {
     /** Returns whether this node is master, at the site that may write. */
     public boolean isMaster() {
         return participation.isMaster() && !site.isStandby();
+    }
+
+    /** Returns whether writes wait for a hand-over, so that the successor gets the whole log. */
+    public boolean isHandingOver() {
+        AttachedReplica attached = participation.attached();
+        return attached != null && attached.decisions().isHandingOver();
     }
 
     public GroupStatus status() {

@@ -2,6 +2,7 @@ package io.waystation.broker.node;
 
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.ReplicaControl;
+import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineFolder;
 import io.waystation.broker.replica.QuarantinedTail;
@@ -12,6 +13,7 @@ import io.waystation.broker.replica.StoreCopies;
 import io.waystation.broker.replica.verify.ReplicaVerifier;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
+import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Mastership;
@@ -40,6 +42,7 @@ final class ReplicaHome implements AutoCloseable {
     private final ReplicaVerifier verifier;
     private final ReplicaDisks disks;
     private final ReplicaControl control;
+    private final SiteGate site;
     private Mastership mastership = Mastership.NONE;
 
     /**
@@ -49,6 +52,7 @@ final class ReplicaHome implements AutoCloseable {
     ReplicaHome(BrokerOptions options, NodeServices node, GroupEngine engine, GroupStore store) {
         this.log = store.log();
         this.control = engine.control();
+        this.site = engine.site();
         this.options = options;
         this.controllers = node.controllers();
         this.folder = new ReplicaFolder(options.folder(), options.replicas().forcesToDevice());
@@ -115,11 +119,24 @@ final class ReplicaHome implements AutoCloseable {
 
     /** Keeps what is cut off the log, and tells how much it is. */
     private Quarantine quarantine(Mastership controller) {
-        return (term, tail) -> {
-            quarantine.keepWithContext(term, tail, log);
-            long messages = QuarantinedTail.messages(tail);
-            if (messages > 0) {
-                controller.cutOff(term, messages);
+        return new Quarantine() {
+            @Override
+            public void keep(Term term, Iterable<LogFrame> tail) {
+                keep(term, tail, false);
+            }
+
+            @Override
+            public void keepUnacknowledged(Term term, Iterable<LogFrame> tail) {
+                // A mirror's records were acknowledged by the primary site, which may be lost.
+                keep(term, tail, site.fence().isOwner());
+            }
+
+            private void keep(Term term, Iterable<LogFrame> tail, boolean isUnacknowledged) {
+                quarantine.keepWithContext(term, tail, log, isUnacknowledged);
+                long messages = QuarantinedTail.messages(tail);
+                if (messages > 0) {
+                    controller.cutOff(term, messages);
+                }
             }
         };
     }

@@ -27,11 +27,11 @@ import java.util.stream.Collectors;
 
 /**
  * Everything in a node's quarantine: truncated tails and {@linkplain RetainedStores retained
- * stores}, whether or not their groups are open. Raises the alarm {@value #ALARM} while there is
- * any. Thread-safe.
+ * stores}, whether or not their groups are open. Raises the alarm {@value #ALARM} while any entry
+ * may hold acknowledged messages. Thread-safe.
  */
 public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, AutoCloseable {
-    /** The kind of the alarm; its value is the number of entries. */
+    /** The kind of the alarm; its value is the number of such entries. */
     public static final String ALARM = "QUARANTINE";
 
     private static final long POLL_NS = TimeUnit.SECONDS.toNanos(2);
@@ -174,7 +174,8 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
     private void poll() {
         poller.schedule(POLL_NS, this::poll);
         try {
-            List<QuarantineEntry> entries = entries();
+            List<QuarantineEntry> entries =
+                    entries().stream().filter(entry -> !entry.isUnacknowledged()).toList();
             alarms = entries.isEmpty() ? List.of() : List.of(alarm(entries));
         } catch (WaystationException e) {
             alarms =

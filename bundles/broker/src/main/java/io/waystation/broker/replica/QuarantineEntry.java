@@ -14,6 +14,11 @@ interface QuarantineEntry {
 
     GroupName group();
 
+    /** Whether it is proven that nothing in the entry was acknowledged. */
+    default boolean isUnacknowledged() {
+        return false;
+    }
+
     /**
      * Describes the entry, also if it is unreadable.
      *

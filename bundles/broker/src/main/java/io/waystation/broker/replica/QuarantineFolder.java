@@ -62,15 +62,24 @@ public final class QuarantineFolder implements Quarantine {
 
     @Override
     public void keep(Term term, Iterable<LogFrame> tail) {
-        keep(term, tail, List.of());
+        keep(term, tail, List.of(), false);
     }
 
-    /** Keeps a tail of a log together with its {@linkplain TailRecords context}. */
-    public void keepWithContext(Term term, Iterable<LogFrame> tail, MessageLog log) {
-        keep(term, tail, TailRecords.context(log, tail));
+    /**
+     * Keeps a tail of a log together with its {@linkplain TailRecords context}.
+     *
+     * @param isUnacknowledged as for {@link #keepUnacknowledged}
+     */
+    public void keepWithContext(
+            Term term, Iterable<LogFrame> tail, MessageLog log, boolean isUnacknowledged) {
+        keep(term, tail, TailRecords.context(log, tail), isUnacknowledged);
     }
 
-    private void keep(Term term, Iterable<LogFrame> tail, Iterable<LogFrame> context) {
+    private void keep(
+            Term term,
+            Iterable<LogFrame> tail,
+            Iterable<LogFrame> context,
+            boolean isUnacknowledged) {
         LogFrame first = null;
         LogFrame last = null;
         LogFrame lastRecord = null;
@@ -88,16 +97,28 @@ public final class QuarantineFolder implements Quarantine {
             return;
         }
         String name = unusedName(first.index() + "-" + last.index() + "-" + last.term());
+        Path marker = unacknowledgedMarker(folder.resolve(name));
         try {
+            // An earlier release removes a tail without its marker.
+            Files.deleteIfExists(marker);
             keep(
                     name,
                     bytes,
                     new QuarantinedTail.Header(term, last.index() - first.index() + 1),
                     tail,
                     context);
+            if (isUnacknowledged) {
+                // Not fsynced: without it, the tail merely raises the alarm.
+                Files.createFile(marker);
+            }
         } catch (IOException e) {
             throw refused(name, e.toString());
         }
+    }
+
+    /** Returns the empty file that marks a tail as never acknowledged. */
+    static Path unacknowledgedMarker(Path tail) {
+        return tail.resolveSibling(tail.getFileName() + ".unacknowledged");
     }
 
     private String unusedName(String base) {

@@ -30,6 +30,11 @@ record TailEntry(String id, GroupName group, Path file, @Nullable Path retainedI
         implements QuarantineEntry {
 
     @Override
+    public boolean isUnacknowledged() {
+        return Files.exists(QuarantineFolder.unacknowledgedMarker(file));
+    }
+
+    @Override
     public KeptTail describe(long deadlineNs) {
         long keptAtMs = file.toFile().lastModified();
         try {
@@ -52,7 +57,9 @@ record TailEntry(String id, GroupName group, Path file, @Nullable Path retainedI
                     tail.messages(),
                     List.copyOf(topics),
                     keptAtMs,
-                    tail.bytes());
+                    tail.bytes(),
+                    KeptTail.TRUNCATED,
+                    isUnacknowledged() ? "never acknowledged" : "");
         } catch (IOException | WaystationException e) {
             return new KeptTail(
                     id,
@@ -102,6 +109,7 @@ record TailEntry(String id, GroupName group, Path file, @Nullable Path retainedI
 
     @Override
     public void remove() throws IOException {
+        Files.deleteIfExists(QuarantineFolder.unacknowledgedMarker(file));
         Files.deleteIfExists(file);
         Files.deleteIfExists(TailRecords.contextFile(file));
         if (retainedIn != null) {

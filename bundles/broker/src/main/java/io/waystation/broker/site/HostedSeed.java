@@ -80,7 +80,8 @@ final class HostedSeed implements MirrorSeed {
             quarantine.keepWithContext(
                     replica.engine().status().term(),
                     replica.divergentTail(),
-                    replica.store().log());
+                    replica.store().log(),
+                    false);
             return true;
         } catch (WaystationException e) {
             LOG.warn(

@@ -47,6 +47,9 @@ final class ReplicaMastership implements Mastership {
     /** How long a hand-over may take before this replica goes on as master. */
     private static final long HAND_OVER_NS = 2_000_000_000;
 
+    /** How long writes wait for a hand-over; well below the send timeout of clients. */
+    private static final long WRITE_PAUSE_NS = 1_000_000_000;
+
     /** Options that the broker obeys, whatever the strategy does. */
     private static final Set<String> UNDER_EACH_STRATEGY =
             Set.of(GroupOptions.RETENTION_HOURS, GroupOptions.RETENTION_BYTES);
@@ -75,6 +78,12 @@ final class ReplicaMastership implements Mastership {
     private boolean isBeatAsked;
     private Term leaseTerm = Term.NONE;
     private boolean hasGivenUp;
+
+    /**
+     * When the hand-over was requested; kept after its success, as the replica steps down later.
+     */
+    private volatile @Nullable Long pausedNs;
+
     private boolean hasLeft;
 
     /**
@@ -196,6 +205,13 @@ final class ReplicaMastership implements Mastership {
         }
         isStopping = true;
         return node.executor().execute(this::handOverToNext);
+    }
+
+    @Override
+    public boolean isHandingOver() {
+        Long sinceNs = pausedNs;
+        return sinceNs != null
+                && node.environment().clock().monotonicNs() - sinceNs < WRITE_PAUSE_NS;
     }
 
     private void handOverToNext() {
@@ -374,6 +390,7 @@ final class ReplicaMastership implements Mastership {
                 lease = null;
                 return false;
             }
+            pausedNs = null;
             boolean isNew = lease == null || !leaseTerm.equals(decision.term());
             if (isNew) {
                 lease = new MasterLease(node.times(), node.voters());
@@ -411,6 +428,7 @@ final class ReplicaMastership implements Mastership {
             return;
         }
         synchronized (leaseLock) {
+            pausedNs = node.environment().clock().monotonicNs();
             hasGivenUp = true;
         }
         HandOver command =

@@ -106,6 +106,14 @@ public interface Mastership {
     }
 
     /**
+     * Returns whether this master has just requested a hand-over. The successor need not have the
+     * records that it appends now, so writes should wait. True for at most a second at a time.
+     */
+    default boolean isHandingOver() {
+        return false;
+    }
+
+    /**
      * Starts a hand-over to an in-sync replica that has all of this master's records and more. A
      * decision reports success; otherwise this master resumes after two seconds. Idempotent.
      *

@@ -20,4 +20,12 @@ public interface Quarantine {
      *     not be truncated then
      */
     void keep(Term term, Iterable<LogFrame> tail);
+
+    /**
+     * As {@link #keep}, for a tail that is proven to be neither committed nor acknowledged by any
+     * master. It raises no alarm.
+     */
+    default void keepUnacknowledged(Term term, Iterable<LogFrame> tail) {
+        keep(term, tail);
+    }
 }

@@ -44,6 +44,7 @@ final class MasterRole implements Role {
     private final Promise ownPromise;
     private final Answers answers;
     private final Term term;
+    private final boolean isLossless;
     private final InSyncSet inSync;
     private final LagWatch lag;
     private final LateReplicas late;
@@ -62,13 +63,16 @@ final class MasterRole implements Role {
      * @param ownPromise that is given where decisions name no strategy
      * @param election by which this node is master
      * @param gone nodes whose connection is known to be gone
+     * @param isLossless as {@link Succession#isLossless}
      */
     MasterRole(
             ReplicaContext context,
             LocalLog log,
             Promise ownPromise,
             GroupDecision election,
-            Set<NodeId> gone) {
+            Set<NodeId> gone,
+            boolean isLossless) {
+        this.isLossless = isLossless;
         this.context = context;
         this.log = log;
         this.ownPromise = ownPromise;
@@ -249,7 +253,8 @@ final class MasterRole implements Role {
         if (there == null || isGone(index + 1)) {
             send(follower.node(), new Rebuild(term, hello.session()));
         } else {
-            late.respond(follower, hello, new Probe(term, hello.session(), index, there));
+            late.respond(
+                    follower, hello, new Probe(term, hello.session(), index, there, isLossless));
         }
     }
 

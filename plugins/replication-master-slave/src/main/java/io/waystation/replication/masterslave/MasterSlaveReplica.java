@@ -32,6 +32,7 @@ final class MasterSlaveReplica implements Replica {
     private final ReplicaContext context;
     private final Promise promise;
     private final LocalLog log;
+    private final Succession succession;
     private final Set<NodeId> gone = new TreeSet<>();
     private final AtomicReference<@Nullable GroupDecision> news = new AtomicReference<>();
     private final AtomicBoolean isDurableDue = new AtomicBoolean();
@@ -43,6 +44,7 @@ final class MasterSlaveReplica implements Replica {
     MasterSlaveReplica(ReplicaContext context, Promise promise) {
         this.context = context;
         this.promise = promise;
+        this.succession = new Succession(context.node(), promise);
         this.log =
                 new LocalLog(
                         context.log(),
@@ -154,6 +156,7 @@ final class MasterSlaveReplica implements Replica {
             return;
         }
         decision = latest;
+        succession.decided(latest, log.isVerified());
         if (latest.isMaster(context.node())) {
             if (role instanceof MasterRole master && master.term().equals(latest.term())) {
                 master.decided(latest);
@@ -161,7 +164,14 @@ final class MasterSlaveReplica implements Replica {
                 // The controller has returned with an older disk, and will elect again.
                 enter(null);
             } else {
-                enter(new MasterRole(context, log, promise, latest, gone));
+                enter(
+                        new MasterRole(
+                                context,
+                                log,
+                                promise,
+                                latest,
+                                gone,
+                                succession.isLossless(latest.term())));
             }
         } else {
             follow(latest);
@@ -176,7 +186,14 @@ final class MasterSlaveReplica implements Replica {
         }
         // A late report of an earlier life may have made this one report again.
         long registration = latest.registration(context.node());
-        SlaveRole next = new SlaveRole(context, log, master, latest.term(), registration);
+        SlaveRole next =
+                new SlaveRole(
+                        context,
+                        log,
+                        master,
+                        latest.term(),
+                        registration,
+                        promise.unlessNamed(latest));
         if (!(role instanceof SlaveRole slave && slave.isLike(next))) {
             enter(next);
         }

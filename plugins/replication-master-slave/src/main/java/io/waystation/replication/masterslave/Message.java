@@ -53,8 +53,18 @@ sealed interface Message {
     record Hello(Term term, long session, long registration, long index, Term indexTerm)
             implements Message {}
 
-    /** The master's log has a frame of this term at this index, at or before what was greeted. */
-    record Probe(Term term, long session, long index, Term indexTerm) implements Message {}
+    /**
+     * The master's log has a frame of this term at this index, at or before what was greeted.
+     *
+     * @param isLossless whether the master has all that was acknowledged in the term before its
+     *     own; an optional last byte, which earlier releases ignore
+     */
+    record Probe(Term term, long session, long index, Term indexTerm, boolean isLossless)
+            implements Message {
+        Probe(Term term, long session, long index, Term indexTerm) {
+            this(term, session, index, indexTerm, false);
+        }
+    }
 
     /**
      * A probe, and an offer to hand over to a slave that has all of the master's records and more.
@@ -106,9 +116,10 @@ sealed interface Message {
                             .putLong(hello.indexTerm.value())
                             .flip();
             case Probe probe ->
-                    begin(probe, 2, 2 * Long.BYTES)
+                    begin(probe, 2, 2 * Long.BYTES + flag(probe).length)
                             .putLong(probe.index)
                             .putLong(probe.indexTerm.value())
+                            .put(flag(probe))
                             .flip();
             case Follow follow ->
                     begin(follow, 3, 2 * Long.BYTES)
@@ -119,15 +130,20 @@ sealed interface Message {
             case Ack ack -> begin(ack, 5, Long.BYTES).putLong(ack.durableIndex).flip();
             case Rebuild rebuild -> begin(rebuild, 6, 0).flip();
             case Offer offer ->
-                    begin(offer, 7, OFFER_LENGTH)
+                    begin(offer, 7, OFFER_LENGTH + flag(offer.probe).length)
                             .putLong(offer.probe.index)
                             .putLong(offer.probe.indexTerm.value())
                             .putLong(offer.position)
                             .putInt(offer.crc)
                             .put((byte) (offer.isStarted ? 1 : 0))
+                            .put(flag(offer.probe))
                             .flip();
             case Accept accept -> begin(accept, 8, 0).flip();
         };
+    }
+
+    private static byte[] flag(Probe probe) {
+        return probe.isLossless ? new byte[] {1} : new byte[0];
     }
 
     private static ByteBuffer begin(Message message, int kind, int length) {
@@ -185,19 +201,28 @@ sealed interface Message {
         return switch (kind) {
             case 0 -> new Invite(term, session);
             case 1 -> new Hello(term, session, in.getLong(), in.getLong(), term(in));
-            case 2 -> new Probe(term, session, in.getLong(), term(in));
+            case 2 -> new Probe(term, session, in.getLong(), term(in), optionalFlag(in));
             case 3 -> new Follow(term, session, in.getLong(), in.getLong());
             case 4 -> decodeAppend(term, session, in);
             case 6 -> new Rebuild(term, session);
-            case 7 ->
-                    new Offer(
-                            new Probe(term, session, in.getLong(), term(in)),
-                            in.getLong(),
-                            in.getInt(),
-                            in.get() != 0);
+            case 7 -> decodeOffer(term, session, in);
             case 8 -> new Accept(term, session);
             default -> new Ack(term, session, in.getLong());
         };
+    }
+
+    private static Offer decodeOffer(Term term, long session, ByteBuffer in) {
+        long index = in.getLong();
+        Term indexTerm = term(in);
+        long position = in.getLong();
+        int crc = in.getInt();
+        boolean isStarted = in.get() != 0;
+        Probe probe = new Probe(term, session, index, indexTerm, optionalFlag(in));
+        return new Offer(probe, position, crc, isStarted);
+    }
+
+    private static boolean optionalFlag(ByteBuffer in) {
+        return in.hasRemaining() && in.get() != 0;
     }
 
     private static Append decodeAppend(Term term, long session, ByteBuffer in) {

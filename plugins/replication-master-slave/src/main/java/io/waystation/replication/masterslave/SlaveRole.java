@@ -34,6 +34,7 @@ final class SlaveRole implements Role {
     private final NodeId master;
     private final Term term;
     private final long registration;
+    private final Promise promise;
     private final List<LogFrame> received = new ArrayList<>();
 
     private State state = State.ASKING;
@@ -58,13 +59,21 @@ final class SlaveRole implements Role {
 
     /**
      * @param registration of this life with the controller
+     * @param promise what this node would promise as master; nodes' own settings can differ
      */
-    SlaveRole(ReplicaContext context, LocalLog log, NodeId master, Term term, long registration) {
+    SlaveRole(
+            ReplicaContext context,
+            LocalLog log,
+            NodeId master,
+            Term term,
+            long registration,
+            Promise promise) {
         this.context = context;
         this.log = log;
         this.master = master;
         this.term = term;
         this.registration = registration;
+        this.promise = promise;
     }
 
     /** Whether it follows the same master in the same term, in the same life. */
@@ -149,7 +158,7 @@ final class SlaveRole implements Role {
         Term there = log.termAt(index);
         if (there != null) {
             send(new Hello(term, session, registration, index, there));
-        } else if (keep(Math.max(index, log.bounds().firstIndex() - 1))) {
+        } else if (keep(Math.max(index, log.bounds().firstIndex() - 1), false)) {
             giveUp(index);
         }
     }
@@ -171,15 +180,16 @@ final class SlaveRole implements Role {
 
     private void compare(Probe probe) {
         if (probe.indexTerm().equals(log.termAt(probe.index()))) {
-            follow(probe.index());
+            follow(probe);
         } else {
             greet(log.lastIndexUpTo(probe.index(), probe.indexTerm()));
         }
     }
 
-    private void follow(long index) {
+    private void follow(Probe probe) {
+        long index = probe.index();
         if (log.lastIndex() > index) {
-            if (!keep(index)) {
+            if (!keep(index, isTailUnacknowledged(probe))) {
                 return;
             }
             if (log.appliedIndex() > index) {
@@ -192,10 +202,24 @@ final class SlaveRole implements Role {
         send(new Follow(term, session, index, log.durableIndex()));
     }
 
+    /** Whether the master's proof covers every frame after the probed one. */
+    private boolean isTailUnacknowledged(Probe probe) {
+        Term last = log.bounds().lastTerm();
+        return probe.isLossless()
+                && promise == Promise.ALL_IN_SYNC
+                && log.appliedIndex() <= probe.index()
+                && last.next().equals(term)
+                && last.equals(log.termAt(probe.index() + 1));
+    }
+
     /** Keeps what is behind an index; when there is no room, the next session tries again. */
-    private boolean keep(long index) {
+    private boolean keep(long index, boolean isUnacknowledged) {
         try {
-            context.ports().quarantine().keep(term, log.behind(index));
+            if (isUnacknowledged) {
+                context.ports().quarantine().keepUnacknowledged(term, log.behind(index));
+            } else {
+                context.ports().quarantine().keep(term, log.behind(index));
+            }
             return true;
         } catch (WaystationException e) {
             if (e.category() != Category.RETRY) {

@@ -76,6 +76,17 @@ class MessageTest {
     }
 
     @Test
+    void aLosslessProbeOnlyAddsALastByte() {
+        Probe plain = new Probe(TERM, SESSION, 5, Term.NONE);
+        Probe lossless = new Probe(TERM, SESSION, 5, Term.NONE, true);
+        ByteBuffer bytes = lossless.encode();
+        assertEquals(plain.encode(), bytes.slice(0, bytes.limit() - 1));
+        assertEquals(lossless, Message.decode(bytes));
+        Message offer = new Message.Offer(lossless, 6, -7, false);
+        assertEquals(offer, Message.decode(offer.encode()));
+    }
+
+    @Test
     void refusesWhatIsCutOff() {
         for (Message message : ALL) {
             ByteBuffer whole = message.encode();

@@ -20,6 +20,7 @@ import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.mastership.Reach;
 import io.waystation.spi.replication.GroupOptions;
+import io.waystation.spi.replication.Quarantine;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicaListener;
@@ -85,7 +86,7 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
                                 environment.executor("g", 100),
                                 log,
                                 true,
-                                new ReplicaPorts(options, this::send, this, this::keep),
+                                new ReplicaPorts(options, this::send, this, new Tails()),
                                 this));
         replica.start();
         pass(1);
@@ -160,11 +161,20 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
         return true;
     }
 
-    private void keep(Term term, Iterable<LogFrame> tail) {
-        if (!hasRoomInQuarantine) {
-            throw new WaystationException(Category.RETRY, "no room");
+    private final class Tails implements Quarantine {
+        @Override
+        public void keep(Term term, Iterable<LogFrame> tail) {
+            if (!hasRoomInQuarantine) {
+                throw new WaystationException(Category.RETRY, "no room");
+            }
+            tail.forEach(frame -> told.add("kept " + frame.index() + " of " + frame.term()));
         }
-        tail.forEach(frame -> told.add("kept " + frame.index() + " of " + frame.term()));
+
+        @Override
+        public void keepUnacknowledged(Term term, Iterable<LogFrame> tail) {
+            keep(term, tail);
+            told.add("never acknowledged");
+        }
     }
 
     @Override

@@ -75,7 +75,7 @@ final class JmsRepublishTest {
                 log.indexOf(List.copyOf(node.committed.records()).get(beforeCommit).position());
         Path current = Path.of(System.getProperty("jms.quarantine", temporary.toString()));
         new QuarantineFolder(current, Long.MAX_VALUE)
-                .keepWithContext(Term.of(1, 0, 0), log.behind(commitIndex - 1), log);
+                .keepWithContext(Term.of(1, 0, 0), log.behind(commitIndex - 1), log, false);
 
         for (Path directory :
                 List.of(current, Path.of(getClass().getResource("quarantine-1").toURI()))) {

@@ -88,6 +88,11 @@ public final class SendForwarder implements AutoCloseable {
         connection = new MasterConnection(client);
     }
 
+    /** Whether this replica is master and is not handing that role over. */
+    boolean isServedHere() {
+        return engine.isMaster() && !engine.isHandingOver();
+    }
+
     /**
      * Takes a send over.
      *
@@ -143,7 +148,7 @@ public final class SendForwarder implements AutoCloseable {
 
     /** Tries again, unless it is time to give this answer, or its client finds the master here. */
     private void again(Sending sending, RemotingCommand otherwise) {
-        if (clock.monotonicNs() - sending.untilNs >= 0 || engine.isMaster()) {
+        if (clock.monotonicNs() - sending.untilNs >= 0 || isServedHere()) {
             answer(sending, otherwise);
         } else {
             otherwise.release();

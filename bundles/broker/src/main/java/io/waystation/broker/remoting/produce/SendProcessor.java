@@ -65,7 +65,7 @@ public final class SendProcessor {
     public void send(RemotingChannel channel, RemotingCommand request) {
         try {
             SendRequestHeader header = SendRequestHeader.decode(request);
-            if (!context.engine().isMaster()
+            if (!forwarder.isServedHere()
                     && !isAnsweredLater(channel, header)
                     && forwarder.forward(channel, request)) {
                 return;

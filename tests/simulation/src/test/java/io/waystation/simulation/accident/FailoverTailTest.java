@@ -1,0 +1,187 @@
+package io.waystation.simulation.accident;
+
+import static io.waystation.simulation.accident.Deployment.GROUP;
+import static io.waystation.simulation.accident.Producers.TOPIC;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.waystation.broker.replica.NodeQuarantine;
+import io.waystation.simulation.cluster.RawClient;
+import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.store.lmdb.LmdbGroupStoreProvider;
+import io.waystation.wire.ResponseCode;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** What a hand-over and an ordinary failover leave in the quarantine of whole nodes. */
+@Tag("full")
+@Tag("recovery")
+final class FailoverTailTest {
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final int SENDERS = 8;
+    private static final int HAND_OVERS = 6;
+    private static final int TIMEOUT_MS = 10_000;
+    private static final AtomicInteger RUNS = new AtomicInteger();
+
+    @TempDir private Path directory;
+
+    @Test
+    void handOverUnderLoadLeavesNoTailAndNoSendInDoubt() throws Exception {
+        try (Deployment cluster = deploy("sync")) {
+            String master = start(cluster);
+            Set<Integer> codes = ConcurrentHashMap.newKeySet();
+            for (int i = 0; i < HAND_OVERS; i++) {
+                String next = NODES.get((NODES.indexOf(master) + 1) % NODES.size());
+                handOverUnderLoad(cluster, master, next, codes);
+                awaitInSync(cluster);
+                master = next;
+            }
+            assertEquals("[]", cluster.node("n1").api().get("/quarantine").toString());
+            // Both mean that the message was not stored.
+            codes.removeAll(Set.of(ResponseCode.SERVICE_NOT_AVAILABLE, ResponseCode.SYSTEM_BUSY));
+            assertEquals(Set.of(ResponseCode.SUCCESS), codes);
+        }
+    }
+
+    private static void handOverUnderLoad(
+            Deployment cluster, String from, String to, Set<Integer> codes) throws Exception {
+        AtomicBoolean isOver = new AtomicBoolean();
+        AtomicInteger sent = new AtomicInteger();
+        try (RawClient client = new RawClient(cluster.brokerAddress(from), TIMEOUT_MS);
+                ExecutorService threads = Executors.newFixedThreadPool(SENDERS)) {
+            Callable<Boolean> sender =
+                    () -> {
+                        while (!isOver.get()) {
+                            codes.add(client.send(TOPIC, from + sent.incrementAndGet()).code());
+                        }
+                        return true;
+                    };
+            List<Future<Boolean>> senders = new ArrayList<>();
+            try {
+                for (int i = 0; i < SENDERS; i++) {
+                    senders.add(threads.submit(sender));
+                }
+                await(() -> sent.get() > 10 * SENDERS);
+                cluster.node(from)
+                        .api()
+                        .post(
+                                "/broker-groups/" + GROUP + "/hand-over",
+                                Map.of("to", cluster.node(to).id().value()));
+            } finally {
+                isOver.set(true);
+            }
+            for (Future<Boolean> each : senders) {
+                assertTrue(each.get());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sync, never acknowledged, 1", "async, '', 2"})
+    void tailOfAKilledMasterRaisesTheAlarmOnlyIfItMayBeAcknowledged(
+            String strategy, String detail, int alarmedEntries) throws Exception {
+        try (Deployment cluster = deploy(strategy)) {
+            String master = start(cluster);
+            try (RawClient client = new RawClient(cluster.brokerAddress(master), TIMEOUT_MS)) {
+                cluster.node(master).isolate();
+                client.send(TOPIC, "alone");
+            }
+            cluster.kill(List.of(master));
+            String other = master.equals("n1") ? "n2" : "n1";
+            await(() -> isAcknowledged(cluster, other));
+            assertEquals(Optional.empty(), cluster.start(master, Duration.ZERO));
+            awaitInSync(cluster);
+
+            JsonNode entries = cluster.node(master).api().get("/quarantine");
+            assertEquals(1, entries.size(), entries.toString());
+            assertEquals(1, entries.path(0).path("messages").asLong());
+            assertEquals(detail, entries.path(0).path("detail").asText());
+
+            // With a retained store beside it, the alarm's count shows whether the tail counts.
+            cluster.node(master).stop();
+            Path groups = cluster.node(master).data().resolve("groups");
+            Files.createDirectories(groups.resolve("old.damaged-1/state"));
+            try (NodeQuarantine quarantine =
+                    new NodeQuarantine(
+                            groups,
+                            new LmdbGroupStoreProvider(Map.of()),
+                            new ThreadEnvironment((_, failure) -> failure.printStackTrace()))) {
+                await(() -> !quarantine.alarms().isEmpty());
+                assertEquals(alarmedEntries, quarantine.alarms().getFirst().value());
+            }
+        }
+    }
+
+    private Deployment deploy(String strategy) throws Exception {
+        return new Deployment(
+                Layout.parse("CLUSTER " + strategy),
+                directory,
+                "-tail" + RUNS.incrementAndGet(),
+                () -> {
+                    throw new AssertionError("one site needs no link key");
+                },
+                new Transcript());
+    }
+
+    /** Returns the master. */
+    private static String start(Deployment cluster) throws Exception {
+        for (String node : NODES) {
+            assertEquals(Optional.empty(), cluster.start(node, Duration.ZERO));
+        }
+        await(() -> isAcknowledged(cluster, "n1"));
+        awaitInSync(cluster);
+        return group(cluster).path("master").asText().split("-", 2)[0];
+    }
+
+    private static boolean isAcknowledged(Deployment cluster, String node) throws Exception {
+        try (RawClient client = new RawClient(cluster.brokerAddress(node), TIMEOUT_MS)) {
+            return client.send(TOPIC, "probe").code() == ResponseCode.SUCCESS;
+        } catch (ExecutionException notListening) {
+            return false;
+        }
+    }
+
+    private static void awaitInSync(Deployment cluster) throws Exception {
+        await(
+                () -> {
+                    try {
+                        return group(cluster).path("inSync").size() == NODES.size();
+                    } catch (NodeApi.Refused noLeader) {
+                        return false;
+                    }
+                });
+    }
+
+    private static JsonNode group(Deployment cluster) {
+        return cluster.node("n1").api().get("/broker-groups/" + GROUP);
+    }
+
+    private static void await(Callable<Boolean> condition) throws Exception {
+        assertTrue(Deadline.after(Deadline.LIMIT).await(condition), "timed out");
+    }
+}
