@@ -44,6 +44,7 @@ final class ScenarioRunner implements AutoCloseable {
             run.run(scenario.steps());
             Files.deleteIfExists(log);
         } catch (Throwable e) {
+            transcript.note("FAILED: %s in '%s'".formatted(e, scenario));
             Files.write(log, transcript.eventsAndLogs());
             throw new AssertionError(
                     "%s failed: %s%n-Daccidents.scenario='%s'%n%s%nThe nodes' logs are in %s"
