@@ -386,10 +386,7 @@ final class LmdbGroupStore implements GroupStore {
         Path copied = folder.resolve(BACKUP);
         try {
             Snapshot.remove(copied);
-            StoreScrub pass = scrub(segment -> !base.shares(folder, segment.file()));
-            while (pass.step() != StoreScrub.DONE) {
-                progress.copied(0, 0);
-            }
+            BackupWriter.verify(scrub(segment -> !base.shares(folder, segment.file())), progress);
             writeSnapshot(copied);
             return new BackupWriter(copied, target, base, progress).write(origin, messageLog);
         } finally {

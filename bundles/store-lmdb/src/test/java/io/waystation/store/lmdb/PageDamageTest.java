@@ -9,11 +9,14 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.store.BackupOrigin;
+import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.QueueIndex.Limits;
 import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.spi.store.StoreScrub;
+import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.powercut.JavaCommand;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,10 +31,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Damaged LMDB pages are found and isolated. Without that, these tests abort the JVM. */
@@ -41,6 +46,10 @@ final class PageDamageTest {
     private static final int PAGE_BYTES = 4096;
     private static final int QUEUES = 200;
     private static final int PER_QUEUE = 12;
+
+    /** The exit code after SIGABRT. */
+    private static final int ABORTED = 134;
+
     private static final String PADDING = "x".repeat(600);
 
     @TempDir Path directory;
@@ -134,6 +143,89 @@ final class PageDamageTest {
     }
 
     @Test
+    void anIncrementalBackupReplacesADamagedSegmentAsTheErrorAdvises() throws IOException {
+        BackupOrigin origin = new BackupOrigin(new NodeId("n1"), GROUP, "single", 0);
+        BackupProgress ignored = (bytes, total) -> {};
+        Path base = directory.resolve("base");
+        Path target = directory.resolve("copy");
+        try (GroupStore store = open()) {
+            store.backup(base, origin, ignored);
+            Feed feed = new Feed(store);
+            feed.message(MessageEntry.queue(2, 0), "later");
+            feed.commit();
+            // A failing disk does not change the modification time.
+            FileTime written = Files.getLastModifiedTime(sealed);
+            zero(sealed, middleLeaf(sealed));
+            Files.setLastModifiedTime(sealed, written);
+
+            String error =
+                    assertThrows(
+                                    StoreDamagedException.class,
+                                    () -> store.backup(target, origin, ignored))
+                            .getMessage();
+            assertTrue(error.contains(sealed.toString()) && error.contains("--base"), error);
+            store.backup(target, base, origin, ignored);
+        }
+        Backup.in(target).getFirst().restoreTo(group, true);
+        try (GroupStore store = open()) {
+            Feed.applyRest(store);
+            assertEquals(0, unreadable(store));
+            assertEquals(List.of("0=later"), Reads.queue(store, MessageEntry.queue(2, 0), 0));
+        }
+    }
+
+    @Test
+    void afterACrashAReadChecksOnlyThePagesThatItNeeds() throws IOException {
+        zero(sealed, middleLeaf(sealed));
+        Files.createFile(group.resolve("in-use"));
+        try (GroupStore store = openAsLargeStore(group)) {
+            assertEquals(0, store.queue(MessageEntry.queue(1, 0)).minOffset());
+            assertTrue(store.damage().isEmpty(), "the first read walked the whole segment");
+            int unreadable = unreadable(store);
+            assertTrue(unreadable > 0 && unreadable < QUEUES * PER_QUEUE / 4, "" + unreadable);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("storage")
+    void aProcessThatAbortsOnAReadRestartsAndServesTheRest() throws Exception {
+        zero(sealed, middleLeaf(sealed));
+        assertEquals(ABORTED, runReader());
+        assertFalse(Files.exists(group.resolve("damaged")), "the abort leaves no finding");
+        assertEquals(0, runReader());
+        assertTrue(Files.readString(group.resolve("damaged")).contains(sealed.toString()));
+        assertEquals(0, runReader());
+    }
+
+    private int runReader() throws IOException, InterruptedException {
+        Process process =
+                new ProcessBuilder(JavaCommand.of(Reader.class, group.toString()))
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(directory.resolve("reader.log").toFile())
+                        .start();
+        try {
+            assertTrue(process.waitFor(2, TimeUnit.MINUTES));
+            return process.exitValue();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** A process that reads every message. Exits with 0 if only a few are unreadable. */
+    static final class Reader {
+        private Reader() {}
+
+        public static void main(String[] arguments) {
+            try (GroupStore store = openAsLargeStore(Path.of(arguments[0]))) {
+                int unreadable = unreadable(store);
+                assertTrue(unreadable > 0 && unreadable < QUEUES * PER_QUEUE / 4, "" + unreadable);
+            }
+        }
+    }
+
+    @Test
     void writesContinueInANewSegmentWhenTheActiveOneIsDamaged() throws IOException {
         zero(active, middleLeaf(active));
         try (GroupStore store = open()) {
@@ -184,7 +276,11 @@ final class PageDamageTest {
                 int offset = random.nextInt(random.nextBoolean() ? 160 : PAGE_BYTES);
                 flip(file, (long) page * PAGE_BYTES + offset, 1 << random.nextInt(8));
             }
-            try (GroupStore store = open()) {
+            boolean hasCrashed = round % 2 == 1;
+            if (hasCrashed) {
+                Files.createFile(group.resolve("in-use"));
+            }
+            try (GroupStore store = hasCrashed ? openAsLargeStore(group) : open()) {
                 Feed.applyRest(store);
                 int unreadable = unreadable(store);
                 assertTrue(unreadable == 0 || store.damage().isPresent(), "round " + round);
@@ -205,10 +301,21 @@ final class PageDamageTest {
         }
     }
 
+    /** Uses up the pages that are checked after any start, as the files of a large store do. */
+    private static LmdbGroupStore openAsLargeStore(Path folder) {
+        LmdbGroupStore store = open(folder);
+        while (store.sources().health().takeRoutinePages(1)) {}
+        return store;
+    }
+
     private LmdbGroupStore open() {
+        return open(group);
+    }
+
+    private static LmdbGroupStore open(Path folder) {
         return LmdbGroupStore.open(
                 GROUP,
-                group,
+                folder,
                 StoreSettings.of(
                         Map.of(
                                 "store.segment.bytes", "1048576",

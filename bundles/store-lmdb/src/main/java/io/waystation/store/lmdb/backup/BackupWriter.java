@@ -6,6 +6,8 @@ import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.store.BackupSummary;
+import io.waystation.spi.store.StoreDamagedException;
+import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.Folders;
 
 import java.io.IOException;
@@ -55,6 +57,27 @@ public final class BackupWriter {
                     folder
                             + " is not empty: a backup needs its own directory. Nothing was"
                             + " changed");
+        }
+    }
+
+    /**
+     * Verifies the files that a backup will copy.
+     *
+     * @throws StoreDamagedException if one is damaged; the message names the alternatives
+     */
+    public static void verify(StoreScrub pass, BackupProgress progress) {
+        try {
+            while (pass.step() != StoreScrub.DONE) {
+                progress.copied(0, 0);
+            }
+        } catch (StoreDamagedException damaged) {
+            throw new StoreDamagedException(
+                    damaged.category(),
+                    damaged.getMessage()
+                            + ". The group was not backed up. Back up another replica. If there is"
+                            + " none, run 'waystation backup create --base DIR' with a backup that"
+                            + " has the segment intact. Otherwise backups fail until retention"
+                            + " deletes the segment, or until you restore an earlier backup");
         }
     }
 

@@ -73,7 +73,7 @@ public final class Environment {
                     failed);
         }
         if (folder.resolve(DATA_FILE).toFile().length() > 0) {
-            guard.checkBeforeOpen();
+            guard.checkBeforeOpen(false);
         }
         Environment opened = open(guard, mapBytes, EnvFlags.MDB_NOTLS);
         opened.env.sync(true);
@@ -92,7 +92,7 @@ public final class Environment {
 
     /** Opens an environment that nobody writes any more. */
     public static Environment openForReading(PageGuard guard, long mapBytes) {
-        guard.checkBeforeOpen();
+        guard.checkBeforeOpen(true);
         return open(
                 guard, mapBytes, EnvFlags.MDB_NOTLS, EnvFlags.MDB_RDONLY_ENV, EnvFlags.MDB_NOLOCK);
     }

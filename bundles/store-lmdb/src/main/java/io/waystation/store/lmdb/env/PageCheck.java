@@ -78,6 +78,50 @@ final class PageCheck {
         return new PageDamage(path + " is damaged: " + what, List.copyOf(gaps), isTruncated);
     }
 
+    /**
+     * Checks only the pages that one cursor move from or to a key can visit: the paths to its leaf
+     * and to both neighbors. If they are intact, adds the leaf's key range and returns true.
+     */
+    boolean runAround(byte[] key, CheckedKeys checked) throws IOException {
+        Leaf leaf = descend(key, false);
+        if (leaf == null
+                || (leaf.low != null && descend(leaf.low, true) == null)
+                || (leaf.high != null && descend(leaf.high, false) == null)) {
+            return false;
+        }
+        checked.add(leaf.low, leaf.high);
+        return true;
+    }
+
+    /** Finds the leaf for a key, or for the keys just below it; null if a page is invalid. */
+    private @Nullable Leaf descend(byte[] key, boolean isBelow) throws IOException {
+        Leaf range = new Leaf();
+        long number = meta.main().root();
+        for (int height = meta.main().depth(); height >= 1 && height <= DEPTH_MAX; height--) {
+            TreePage page = intactPage(number, height, range.low, range.high);
+            if (page == null) {
+                return null;
+            }
+            if (height == 1) {
+                return hasIntactValues(page) ? range : null;
+            }
+            int child = page.count() - 1;
+            while (child > 0 && Arrays.compareUnsigned(page.key(child), key) > (isBelow ? -1 : 0)) {
+                child--;
+            }
+            range.low = child == 0 ? range.low : page.key(child);
+            range.high = child == page.count() - 1 ? range.high : page.key(child + 1);
+            number = page.child(child);
+        }
+        return null;
+    }
+
+    /** The key range {@code [low, high)} of a leaf; null is unbounded. */
+    private static final class Leaf {
+        private byte @Nullable [] low;
+        private byte @Nullable [] high;
+    }
+
     long bytes() {
         return bytes;
     }
@@ -100,21 +144,30 @@ final class PageCheck {
 
     private void visit(long number, int height, byte @Nullable [] low, byte @Nullable [] high)
             throws IOException {
-        if (!exists(number, 1)) {
-            unreadable(number);
-            return;
-        }
-        TreePage page = new TreePage(read(number, meta.pageBytes()), height == 1);
-        // The keys of the free tree are native integers, and its branches may have one child.
-        if (!page.isWellFormed(number)
-                || (!isFreeTree
-                        && (!page.isOrdered(low, high) || (height > 1 && page.count() < 2)))) {
+        TreePage page = intactPage(number, height, low, high);
+        if (page == null) {
             unreadable(number);
         } else if (height > 1) {
             visitChildren(page, height - 1, low, high);
         } else {
             visitLeaf(number, page);
         }
+    }
+
+    private @Nullable TreePage intactPage(
+            long number, int height, byte @Nullable [] low, byte @Nullable [] high)
+            throws IOException {
+        if (!exists(number, 1)) {
+            return null;
+        }
+        TreePage page = new TreePage(read(number, meta.pageBytes()), height == 1);
+        // The keys of the free tree are native integers, and its branches may have one child.
+        boolean isIntact =
+                page.isWellFormed(number)
+                        && (isFreeTree
+                                || (page.isOrdered(low, high)
+                                        && (height == 1 || page.count() >= 2)));
+        return isIntact ? page : null;
     }
 
     private void visitChildren(
@@ -132,19 +185,24 @@ final class PageCheck {
     }
 
     private void visitLeaf(long number, TreePage page) throws IOException {
-        for (int i = 0; i < page.count(); i++) {
-            if (!isIntactValue(page, i)) {
-                unreadable(number);
-                return;
-            }
-        }
-        if (!isFreeTree) {
+        if (!hasIntactValues(page)) {
+            unreadable(number);
+        } else if (!isFreeTree) {
             if (isInGap) {
                 gaps.add(new KeyGap(lastIntactKey, page.key(0)));
             }
             isInGap = false;
             lastIntactKey = page.key(page.count() - 1);
         }
+    }
+
+    private boolean hasIntactValues(TreePage leaf) throws IOException {
+        for (int i = 0; i < leaf.count(); i++) {
+            if (!isIntactValue(leaf, i)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean isIntactValue(TreePage page, int index) throws IOException {

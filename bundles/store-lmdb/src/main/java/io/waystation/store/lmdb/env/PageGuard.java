@@ -21,6 +21,10 @@ public final class PageGuard {
     private final StoreHealth health;
     private final boolean freesValues;
     private volatile @Nullable PageDamage damage;
+
+    /** Set while each read must check its own pages. */
+    private volatile @Nullable CheckedKeys checkedKeys;
+
     private volatile boolean isChecked;
     private volatile boolean isClosed;
 
@@ -65,26 +69,58 @@ public final class PageGuard {
         }
     }
 
+    /** Returns whether {@link #checkMove} has anything to check. */
+    boolean checksMoves() {
+        return checkedKeys != null || damage != null;
+    }
+
     void checkMove(Move move, ByteBuffer key) {
+        CheckedKeys checked = checkedKeys;
+        if (checked != null) {
+            checkAround(key, checked);
+        }
         PageDamage known = damage;
         if (known != null && known.blocks(move, key)) {
             throw health.damaged(known.problem());
         }
     }
 
-    /** Checks the meta pages and, if the store's health requires it, all trees. */
-    void checkBeforeOpen() {
+    private void checkAround(ByteBuffer key, CheckedKeys checked) {
+        byte[] bytes = new byte[key.remaining()];
+        key.get(key.position(), bytes);
+        if (isClosed || checked.contains(bytes)) {
+            return;
+        }
+        try (LmdbFile file = LmdbFile.open(path)) {
+            Meta meta = meta(file);
+            if (!new PageCheck(file, meta, freesValues).runAround(bytes, checked)) {
+                // Only a complete walk yields all key ranges.
+                checkAll(file, meta);
+            }
+        } catch (IOException e) {
+            if (!isClosed) {
+                throw unreadable(e);
+            }
+        }
+    }
+
+    /**
+     * Checks the meta pages and, if the store's health requires it, the trees. Read-only files are
+     * opened by the threads that serve clients, so a large one is checked piecemeal as it is read.
+     */
+    void checkBeforeOpen(boolean isReadOnly) {
         PageDamage known = damage;
         if (known == null || !known.isTruncated()) {
             try (LmdbFile file = LmdbFile.open(path)) {
                 Meta meta = meta(file);
                 // An intact file can be short too: LMDB does not write pages that it freed at once.
                 boolean isShort = meta.lastPage() >= file.length() / meta.pageBytes();
-                if (isShort
-                        || (!isChecked
-                                && health.requiresCheck(
-                                        meta.main().pages() + meta.free().pages()))) {
+                boolean isRequired = isShort || (!isChecked && health.isSuspect());
+                long pages = meta.main().pages() + meta.free().pages();
+                if ((!isChecked && health.takeRoutinePages(pages)) || (isRequired && !isReadOnly)) {
                     checkAll(file, meta);
+                } else if (isRequired) {
+                    checkedKeys = new CheckedKeys();
                 }
             } catch (IOException e) {
                 throw unreadable(e);
@@ -100,6 +136,7 @@ public final class PageGuard {
         PageDamage found = new PageCheck(file, meta, freesValues).run(path);
         isChecked = true;
         damage = found;
+        checkedKeys = null;
         if (found != null) {
             var unused = health.damaged(found.problem());
         }

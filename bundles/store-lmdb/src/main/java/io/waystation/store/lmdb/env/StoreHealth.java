@@ -29,7 +29,7 @@ public final class StoreHealth {
     private static final String DAMAGED = "damaged";
     private static final String IN_USE = "in-use";
 
-    /** Tree pages that are checked even after a clean stop; bounds the cost of a normal start. */
+    /** Tree pages that are checked when their file is opened; bounds the delay of first reads. */
     private static final long ROUTINE_PAGES_MAX = 4096;
 
     /** Null for a copy, in which nothing is written. */
@@ -75,10 +75,14 @@ public final class StoreHealth {
         }
     }
 
-    /** Returns whether a file with so many tree pages must be checked before its first use. */
-    boolean requiresCheck(long pages) {
-        return mayHaveAborted
-                || damage != null
+    /** Returns whether every page must be checked before LMDB uses it. */
+    boolean isSuspect() {
+        return mayHaveAborted || damage != null;
+    }
+
+    /** Returns whether a file with so many tree pages is checked as a whole, and counts them. */
+    public boolean takeRoutinePages(long pages) {
+        return directory == null
                 || routinePagesLeft.getAndUpdate(left -> left < pages ? left : left - pages)
                         >= pages;
     }

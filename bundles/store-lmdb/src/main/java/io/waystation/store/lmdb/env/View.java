@@ -77,7 +77,7 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
 
     private boolean seek(SeekOp operation) {
         // The last key is sought only after a search behind it, which has been checked.
-        if (guard.hasInvalidPages() && operation != SeekOp.MDB_LAST) {
+        if (guard.checksMoves() && operation != SeekOp.MDB_LAST) {
             guard.checkMove(operation == SeekOp.MDB_NEXT ? Move.NEXT : Move.PREVIOUS, cursor.key());
         }
         try {

@@ -15,14 +15,15 @@ final class StoreHealthTest {
     @Test
     void largeFilesAreCheckedOnlyAfterAnUncleanStop(@TempDir Path directory) {
         StoreHealth aborted = StoreHealth.open(directory);
-        assertFalse(aborted.requiresCheck(LARGE));
-        assertTrue(aborted.requiresCheck(3000));
-        assertFalse(aborted.requiresCheck(3000));
+        assertFalse(aborted.isSuspect());
+        assertFalse(aborted.takeRoutinePages(LARGE));
+        assertTrue(aborted.takeRoutinePages(3000));
+        assertFalse(aborted.takeRoutinePages(3000));
 
         StoreHealth restarted = StoreHealth.open(directory);
-        assertTrue(restarted.requiresCheck(LARGE));
+        assertTrue(restarted.isSuspect());
         restarted.close();
 
-        assertFalse(StoreHealth.open(directory).requiresCheck(LARGE));
+        assertFalse(StoreHealth.open(directory).isSuspect());
     }
 }

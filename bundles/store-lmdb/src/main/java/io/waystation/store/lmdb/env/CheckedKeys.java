@@ -1,0 +1,34 @@
+package io.waystation.store.lmdb.env;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** The key ranges of an immutable file in which a cursor may move safely. Thread-safe. */
+final class CheckedKeys {
+    /** With more ranges, all are forgotten and checked again when they are used. */
+    private static final int RANGES_MAX = 256;
+
+    /** The end of each range by its start; null is unbounded, and sorts first as a start. */
+    private final NavigableMap<byte @Nullable [], byte @Nullable []> ranges =
+            new TreeMap<>(Arrays::compareUnsigned);
+
+    synchronized boolean contains(byte[] key) {
+        Map.Entry<byte @Nullable [], byte @Nullable []> range = ranges.floorEntry(key);
+        return range != null
+                && (range.getValue() == null || Arrays.compareUnsigned(key, range.getValue()) < 0);
+    }
+
+    /** Adds {@code [low, high)}, and joins it to a range that ends at its start. */
+    synchronized void add(byte @Nullable [] low, byte @Nullable [] high) {
+        if (ranges.size() >= RANGES_MAX) {
+            ranges.clear();
+        }
+        Map.Entry<byte @Nullable [], byte @Nullable []> before = ranges.lowerEntry(low);
+        boolean isAdjacent = before != null && Arrays.equals(before.getValue(), low);
+        ranges.put(before != null && isAdjacent ? before.getKey() : low, high);
+    }
+}
