@@ -1,23 +1,29 @@
 package io.waystation.nameserver;
 
+import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Key-value settings that RocketMQ's tools store at each name server, such as the order of a
  * topic's queues. Thread-safe: reads never block, and changes block until they are durable.
  */
-final class KvConfig {
+final class KvConfig implements NodeAlarmSource {
     static final int ENTRIES_MAX = 10_000;
     static final int TEXT_LENGTH_MAX = 4096;
 
@@ -27,19 +33,41 @@ final class KvConfig {
     /** Holds each topic's {@code orderTopicConf}. */
     static final String ORDER_NAMESPACE = "ORDER_TOPIC_CONFIG";
 
+    private static final Logger LOG = LoggerFactory.getLogger(KvConfig.class);
+    private static final long ALARM_NS = TimeUnit.HOURS.toNanos(1);
+
     private final @Nullable KvFile file;
+    private final long loadedNs = System.nanoTime();
+    private final List<ReplicaAlarm> damage;
     private final Map<KvFile.Key, String> entries = new ConcurrentHashMap<>();
     private int totalLength;
 
     /** Creates a configuration that is kept in memory only. */
     KvConfig() {
         file = null;
+        damage = List.of();
     }
 
     /** Loads the configuration from a file, if it exists. */
     KvConfig(Path path) {
         file = new KvFile(path);
-        file.read().forEach(this::apply);
+        KvFile.Content content = file.read();
+        content.entries().forEach(this::apply);
+        damage = content.isDamaged() ? List.of(damageAlarm(file)) : List.of();
+    }
+
+    private static ReplicaAlarm damageAlarm(KvFile file) {
+        String message =
+                "The name server's key-value settings were damaged, and some may be lost. The old file is kept as %s. Check the disk, and set them again with 'mqadmin updateKvConfig'."
+                        .formatted(file.damagedCopy());
+        LOG.error("{}", message);
+        return new ReplicaAlarm("FILE_DAMAGED", "nameserver-kv", 0, message);
+    }
+
+    /** Reports a damaged file for an hour after it was loaded. */
+    @Override
+    public List<ReplicaAlarm> alarms() {
+        return System.nanoTime() - loadedNs < ALARM_NS ? damage : List.of();
     }
 
     /**

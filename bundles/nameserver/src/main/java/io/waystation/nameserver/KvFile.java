@@ -1,5 +1,6 @@
 package io.waystation.nameserver;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.waystation.spi.WaystationException;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,40 +27,72 @@ import java.util.stream.Stream;
  */
 record KvFile(Path path) {
     private static final String HEADER = "waystation-kv 1";
+    private static final Pattern LINE = Pattern.compile("[!-~]+ [!-~]+ [!-~]+");
 
     record Key(String namespace, String key) {}
 
+    /** The readable entries, and whether others may have been lost. */
+    record Content(Map<Key, String> entries, boolean isDamaged) {}
+
     /**
-     * @throws WaystationException if the file exists but cannot be read
+     * Reads the entries. A damaged file is kept as {@link #damagedCopy} and rewritten with its
+     * intact lines, so that it does not stop the name server.
+     *
+     * @throws WaystationException if the file is inaccessible or of a newer release
      */
-    Map<Key, String> read() {
+    Content read() {
+        if (Files.notExists(path)) {
+            return new Content(Map.of(), false);
+        }
         try {
-            return Files.notExists(path) ? Map.of() : parse(Files.readAllLines(path));
-        } catch (IOException | IllegalArgumentException e) {
+            byte[] bytes = Files.readAllBytes(path);
+            Content content = parse(new String(bytes, ISO_8859_1).lines().toList());
+            if (content.isDamaged) {
+                DurableFiles.replace(damagedCopy(), bytes);
+                write(content.entries);
+            }
+            return content;
+        } catch (IOException e) {
             throw new WaystationException(
                     Category.ERROR,
-                    "Failed to read %s: %s. Copy it from another name server, or delete it."
-                            .formatted(path, e.getMessage()),
+                    "Failed to load %s: %s. Check its permissions and the disk.".formatted(path, e),
                     e);
         }
     }
 
-    private static Map<Key, String> parse(List<String> lines) throws IOException {
-        if (lines.isEmpty() || !lines.getFirst().equals(HEADER)) {
-            throw new IOException("the first line is not '" + HEADER + "'");
+    Path damagedCopy() {
+        return path.resolveSibling(path.getFileName() + ".damaged");
+    }
+
+    private Content parse(List<String> lines) {
+        String header = lines.isEmpty() ? "" : lines.getFirst();
+        boolean isDamaged = !header.equals(HEADER);
+        if (isDamaged && header.matches("waystation-kv [1-9][0-9]*")) {
+            throw new WaystationException(
+                    Category.ERROR,
+                    path + " was written by a newer release. Install that release on this node.");
         }
         Map<Key, String> entries = new HashMap<>();
-        for (int i = 1; i < lines.size(); i++) {
-            List<String> fields =
-                    Stream.of(lines.get(i).split(" ", -1))
-                            .map(field -> URLDecoder.decode(field, UTF_8))
-                            .toList();
-            if (fields.size() != 3) {
-                throw new IOException("line " + (i + 1) + " does not have three fields");
+        for (String line : lines.stream().skip(1).toList()) {
+            List<String> fields = fields(line);
+            if (fields.isEmpty()) {
+                isDamaged = true;
+            } else {
+                entries.put(new Key(fields.get(0), fields.get(1)), fields.get(2));
             }
-            entries.put(new Key(fields.get(0), fields.get(1)), fields.get(2));
         }
-        return entries;
+        return new Content(entries, isDamaged);
+    }
+
+    /** Returns the three fields of a line, or none if it is invalid. */
+    private static List<String> fields(String line) {
+        try {
+            return LINE.matcher(line).matches()
+                    ? Stream.of(line.split(" ")).map(f -> URLDecoder.decode(f, UTF_8)).toList()
+                    : List.of();
+        } catch (IllegalArgumentException invalidEscape) {
+            return List.of();
+        }
     }
 
     /**

@@ -4,6 +4,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.access.ClientAccess;
+import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.route.ClientNetworks;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
@@ -71,6 +72,7 @@ public final class NameServerComponent {
 
     private final NameServer server;
     private final ServiceRegistration<RouteRegistry> registration;
+    private final ServiceRegistration<NodeAlarmSource> alarms;
 
     @Activate
     public NameServerComponent(
@@ -83,12 +85,13 @@ public final class NameServerComponent {
         String host = settings.bind_address();
         InetSocketAddress address = new InetSocketAddress(host, settings.nameserver_port());
         boolean isAlone = settings.nameserver_list().length == 0;
+        KvConfig config = new KvConfig(Path.of(settings.data_folder(), "nameserver-kv"));
         server =
                 NameServer.start(
                         address,
                         isAlone ? null : others(settings, topology),
                         new ClientZones(settings.node_zone(), networks),
-                        new KvConfig(Path.of(settings.data_folder(), "nameserver-kv")),
+                        config,
                         new PortSecurity(transport.tls(), access));
         server.withhold(group -> topology.current().isDraining(group));
         int port =
@@ -104,6 +107,7 @@ public final class NameServerComponent {
                         RouteRegistry.class,
                         server.registry(),
                         FrameworkUtil.asDictionary(readiness));
+        alarms = context.registerService(NodeAlarmSource.class, config, null);
         LOG.info("Name server listening on {}", endpoint);
     }
 
@@ -143,6 +147,7 @@ public final class NameServerComponent {
 
     @Deactivate
     public void close() {
+        alarms.unregister();
         registration.unregister();
         server.close();
     }

@@ -30,18 +30,32 @@ final class KvConfigTest {
     }
 
     @Test
-    void readsVersion1AndRejectsOtherContent() throws IOException {
+    void readsVersion1AndRejectsANewerOne() throws IOException {
         Path file =
                 Files.writeString(directory.resolve("kv"), "waystation-kv 1\nn T broker-a%3A8\n");
         assertEquals("broker-a:8", new KvConfig(file).get("n", "T"));
+        Files.writeString(file, "waystation-kv 2\n");
+        assertThrows(WaystationException.class, () -> new KvConfig(file));
+    }
+
+    @Test
+    void keepsTheIntactLinesOfADamagedFileAndRaisesAnAlarm() throws IOException {
+        Path file = directory.resolve("kv");
         for (String text :
                 List.of(
-                        "",
-                        "waystation-kv 2\n",
-                        "waystation-kv 1\nn T\n",
-                        "waystation-kv 1\nn T %")) {
+                        "waystatiom-kv 1\nn T v\n",
+                        "waystation-kv 1\nn U\nn T v\n",
+                        "waystation-kv 1\nn T v\nn U v\0\0\n",
+                        "waystation-kv 1\nn T v\nn U %")) {
             Files.writeString(file, text);
-            assertThrows(WaystationException.class, () -> new KvConfig(file));
+            KvConfig config = new KvConfig(file);
+            assertEquals(Map.of("T", "v"), config.entries("n"));
+            assertEquals("FILE_DAMAGED", config.alarms().getFirst().kind());
+            assertEquals(text, Files.readString(directory.resolve("kv.damaged")));
+
+            KvConfig restarted = new KvConfig(file);
+            assertEquals(Map.of("T", "v"), restarted.entries("n"));
+            assertEquals(List.of(), restarted.alarms());
         }
     }
 

@@ -212,6 +212,26 @@ class ClusterTlsTest {
         assertEquals("CN=Test fixture", node.authority().getSubjectX500Principal().getName());
     }
 
+    @Test
+    void aDamagedStateIsRestoredFromItsSecondCopyAndNeverDisablesTls() throws IOException {
+        String stored = Files.readString(Path.of("src/test/resources/tls-format-1.properties"));
+        Path file = Files.createDirectory(directory.resolve("n1")).resolve("cluster.properties");
+        Files.writeString(file, "");
+        assertRefused("waystation node reset", () -> nodes.start("n1", DISABLED));
+        Files.writeString(file, stored);
+        nodes.start("n1", DISABLED);
+        nodes.stop("n1");
+
+        Files.writeString(file, stored.substring(0, stored.length() / 2));
+        Node node = nodes.start("n1", DISABLED);
+
+        assertTrue(node.tls().isEnforced());
+        assertEquals("CN=Test fixture", node.authority().getSubjectX500Principal().getName());
+        assertEquals(
+                Files.readString(file.resolveSibling("cluster.properties.copy")),
+                Files.readString(file));
+    }
+
     private static void assertRefused(String reason, Executable action) {
         String message = assertThrows(WaystationException.class, action).getMessage();
         assertTrue(message.contains(reason), message);

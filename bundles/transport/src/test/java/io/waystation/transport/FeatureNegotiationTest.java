@@ -225,7 +225,10 @@ final class FeatureNegotiationTest {
         Files.writeString(file, "featureLevel=99\nstage=UNKNOWN\n");
         fails("written by a newer release", () -> open("n1", true));
         Files.writeString(file, "featureLevel=two\n");
-        fails("featureLevel is invalid", () -> open("n1", true));
+        assertEquals(FeatureLevel.LATEST, open("n1", true).level());
+        assertEquals(
+                "featureLevel=two\n",
+                Files.readString(file.resolveSibling("cluster.properties.damaged")));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.transport.NodeChannel;
+import io.waystation.transport.features.NodeFeatures;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -123,6 +124,26 @@ final class MembershipTest {
         homes.stop("n1");
         Files.writeString(stateFile("n1"), "stage=MEM");
         assertEquals(id, homes.start("n1").features().clusterId());
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("recovery")
+    void damagedStateWithoutARecordIsRecoveredAsTheAlarmAdvises() throws IOException {
+        homes.grow();
+        Optional<ClusterId> id = id("n1");
+        homes.stop("n3");
+        Files.createDirectories(homes.data("n3").resolve("groups"));
+        Files.write(stateFile("n3"), new byte[] {-1, 0});
+        Files.delete(homes.record("n3"));
+
+        homes.start("n3", "n1", "n2");
+        assertTrue(homes.alarm("n3", "FILE_DAMAGED").contains("cluster finalize-upgrade"));
+        NodeFeatures first = (NodeFeatures) features("n1");
+        await(() -> first.status(Set.of()).nodes().stream().anyMatch(n -> n.featureLevel() == 1));
+        first.finalizeUpgrade(Set.of());
+        await(() -> id("n3").equals(id));
+        assertEquals(FeatureLevel.LATEST, features("n3").level());
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,29 @@ final class FeatureFile {
     }
 
     /**
+     * Renames the file if its content is invalid, so that the node starts as if it were missing.
+     *
+     * @return whether it was invalid
+     */
+    boolean setAsideIfInvalid() {
+        try {
+            var unused = read();
+            return false;
+        } catch (WaystationException e) {
+            if (!(e.getCause() instanceof WaystationException
+                    || e.getCause() instanceof CharacterCodingException)) {
+                throw e;
+            }
+        }
+        try {
+            DurableFiles.move(file, data.resolve("cluster.properties.damaged"));
+            return true;
+        } catch (IOException e) {
+            throw new WaystationException(Category.FATAL, "Cannot rename " + file + ": " + e, e);
+        }
+    }
+
+    /**
      * Reads the state, if there is one.
      *
      * @throws WaystationException ({@code FATAL}) if it is unreadable or of a newer release
@@ -73,8 +97,7 @@ final class FeatureFile {
                             + file
                             + ": "
                             + e.getMessage()
-                            + ". Copy it from another node of the cluster, or delete it and run"
-                            + " 'waystation cluster finalize-upgrade'.",
+                            + ". Check its permissions and the disk.",
                     e);
         }
         throw new WaystationException(

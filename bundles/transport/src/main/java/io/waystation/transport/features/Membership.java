@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Records the cluster id and the peers outside the data directory, so that a node that has lost its
@@ -71,14 +72,14 @@ final class Membership {
      * Reads the record and the stored state, and repairs the state from the record if only that
      * file was lost. Call it once.
      *
-     * @throws WaystationException if the state can be neither read nor repaired
+     * @throws WaystationException if the state is inaccessible or of a newer release
      */
     Optional<FeatureState> load(FeatureFile stateFile, boolean isStandalone) {
         if (isStandalone || stateFile.isRestored()) {
             // Joining or restoring starts a new membership.
             delete(file);
             delete(marker);
-            return stateFile.read();
+            return readOrDiscard(stateFile);
         }
         MembershipRecord found = read();
         Optional<FeatureState> stored = readOrRepair(stateFile, found);
@@ -118,6 +119,21 @@ final class Membership {
                 && stateFile.isLostOrDamaged()) {
             LOG.warn("data/cluster.properties is missing or damaged; restoring it from {}", file);
             stateFile.write(found.state());
+        }
+        return readOrDiscard(stateFile);
+    }
+
+    private Optional<FeatureState> readOrDiscard(FeatureFile stateFile) {
+        if (stateFile.setAsideIfInvalid()) {
+            alarms.raise(
+                    new ReplicaAlarm(
+                            "FILE_DAMAGED",
+                            "cluster.properties",
+                            0,
+                            "data/cluster.properties was damaged, and the node has lost its cluster"
+                                    + " id and feature level. Check the disk, and run 'waystation"
+                                    + " cluster finalize-upgrade'."),
+                    TimeUnit.HOURS.toMillis(1));
         }
         return stateFile.read();
     }

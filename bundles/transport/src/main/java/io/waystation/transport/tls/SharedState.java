@@ -137,11 +137,14 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
                 .encode();
     }
 
+    /** Ends the error of {@link #decode} for a format that this release does not know. */
+    static final String NEWER_RELEASE = "is from a newer release";
+
     static SharedState decode(String text) {
         TextFields fields = TextFields.decode(text);
         Check.input(
                 fields.number("format") == FORMAT,
-                "format %s is from a newer release",
+                "format %s " + NEWER_RELEASE,
                 fields.text("format"));
         String next = fields.text("next");
         return new SharedState(

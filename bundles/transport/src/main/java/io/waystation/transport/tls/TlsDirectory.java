@@ -35,6 +35,7 @@ final class TlsDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsDirectory.class);
     private static final String STATE = "cluster.properties";
+    private static final String STATE_COPY = "cluster.properties.copy";
     private static final String IDENTITY = "node.pem";
     private static final int AUTHORITY_DAYS = 3_650;
     private static final int NODE_DAYS = 365;
@@ -49,19 +50,54 @@ final class TlsDirectory {
         directory = setup.directory();
     }
 
+    /** Reads the state, and repairs either of its two copies from the other. */
     @Nullable SharedState readState() {
+        if (Files.notExists(directory.resolve(STATE))
+                && Files.notExists(directory.resolve(STATE_COPY))) {
+            return null;
+        }
+        SharedState state;
         try {
-            return Files.exists(directory.resolve(STATE)) ? SharedState.decode(read(STATE)) : null;
+            state = SharedState.decode(read(STATE));
+        } catch (IOException | RuntimeException e) {
+            state = readCopy(String.valueOf(e.getMessage()));
+        }
+        try {
+            writeState(state);
+        } catch (WaystationException e) {
+            // A full disk must not prevent the start.
+            LOG.warn("{}", e.getMessage());
+        }
+        return state;
+    }
+
+    /** Without a state the node would accept plaintext, so it does not start. */
+    private SharedState readCopy(String problem) {
+        String error = "Cannot read %s (%s)".formatted(directory.resolve(STATE), problem);
+        if (problem.contains(SharedState.NEWER_RELEASE)) {
+            throw new WaystationException(
+                    WaystationException.Category.ERROR, error + ": run the release that wrote it");
+        }
+        try {
+            SharedState copy = SharedState.decode(read(STATE_COPY));
+            LOG.warn("{}; restoring it from {}. Check the disk", error, STATE_COPY);
+            return copy;
         } catch (IOException | RuntimeException e) {
             throw new WaystationException(
                     WaystationException.Category.ERROR,
-                    "Cannot read %s (%s): run the release that wrote it, or copy the file from another node"
-                            .formatted(directory.resolve(STATE), e.getMessage()));
+                    error
+                            + " or its second copy. Check their permissions. If both are damaged,"
+                            + " preview and run 'waystation node reset', which moves the node's"
+                            + " messages to the quarantine",
+                    e);
         }
     }
 
     void writeState(@Nullable SharedState state) {
-        write(STATE, state == null ? "" : state.encode());
+        // In this order, the second copy is never the older one.
+        String text = state == null ? "" : state.encode();
+        write(STATE_COPY, text);
+        write(STATE, text);
     }
 
     TlsIdentity createAuthority() {
