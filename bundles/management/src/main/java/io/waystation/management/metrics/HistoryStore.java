@@ -4,6 +4,7 @@ import io.waystation.controller.schema.Schema;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.state.H2Database;
+import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.file.DurableFiles;
 
 import org.slf4j.Logger;
@@ -58,6 +59,11 @@ public final class HistoryStore implements AutoCloseable {
      */
     public TrafficSamples traffic() {
         return traffic;
+    }
+
+    /** Returns the alarms about damage to the database. */
+    public NodeAlarmSource alarms() {
+        return database.alarms();
     }
 
     private long number(String sql) {

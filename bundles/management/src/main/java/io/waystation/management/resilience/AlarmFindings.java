@@ -26,6 +26,7 @@ final class AlarmFindings {
                     "DR_LINK",
                     "DR_SETTINGS",
                     "DUPLICATE_NODE",
+                    "FILE_DAMAGED",
                     "JMS_BRIDGE_BROKEN",
                     "METADATA_LIMIT",
                     "QUARANTINE",

@@ -6,6 +6,7 @@ import io.waystation.management.audit.AuditStore;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.H2Database;
 import io.waystation.management.state.KeyValueCache;
+import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.slf4j.Logger;
@@ -79,6 +80,10 @@ public final class ConsoleSynchronizer implements AutoCloseable {
 
     KeyValueCache keyValues() {
         return keyValues;
+    }
+
+    NodeAlarmSource alarms() {
+        return database.alarms();
     }
 
     AuditStore audit() {

@@ -111,7 +111,7 @@ public final class Management {
     private final ActionGuard gate;
     private final Cluster cluster;
     private final BackupRuns backups;
-    private final ServiceRegistration<NodeAlarmSource> backupAlarms;
+    private final List<ServiceRegistration<NodeAlarmSource>> alarmSources;
     private final SettingsBackup settingsBackup;
     private final HistoryStore history;
     private final Sampler sampler;
@@ -172,9 +172,12 @@ public final class Management {
                         settingsBackup,
                         data,
                         clock);
-        backupAlarms = context.registerService(NodeAlarmSource.class, backups.alarms(), null);
         RestoreOrder.lookBack(data, backups::restored);
         history = HistoryStore.open(data.resolve("management"));
+        alarmSources =
+                Stream.of(backups.alarms(), shared.alarms(), history.alarms())
+                        .map(source -> context.registerService(NodeAlarmSource.class, source, null))
+                        .toList();
         new NodeAgent(context).serve(nodeCalls);
         AlarmBoard alarms = new AlarmBoard();
         setupCode = new SecretFile(data, SecretFile.SETUP_CODE);
@@ -482,7 +485,7 @@ public final class Management {
     @Deactivate
     public void close() {
         boolean unused = localKey.take();
-        backupAlarms.unregister();
+        alarmSources.forEach(ServiceRegistration::unregister);
         backups.close();
         cluster.close();
         sampler.close();

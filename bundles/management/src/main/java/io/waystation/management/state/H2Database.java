@@ -4,12 +4,13 @@ import io.waystation.controller.schema.DatabaseDamage;
 import io.waystation.controller.schema.Schema;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.file.DurableFiles;
 
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.h2.mvstore.DataUtils;
+import org.h2.mvstore.MVStoreException;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,13 +29,14 @@ import java.util.stream.IntStream;
 /** A database of this node alone, in one file. Any thread. */
 public final class H2Database implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(H2Database.class);
     private static final int DAMAGED_FILES_MAX = 10;
     private static final int CONNECTIONS_MAX = 4;
 
     private static final long LOCK_MS_MAX = TimeUnit.SECONDS.toMillis(60);
 
     private final Path folder;
+    private final Path file;
+    private final DamageAlarms alarms = new DamageAlarms();
     private final JdbcDataSource source;
     private final JdbcConnectionPool pool;
     private volatile boolean isClosed;
@@ -58,8 +60,9 @@ public final class H2Database implements AutoCloseable {
         void in(Connection connection) throws SQLException;
     }
 
-    private H2Database(Path folder, JdbcDataSource source, JdbcConnectionPool pool) {
+    private H2Database(Path folder, Path file, JdbcDataSource source, JdbcConnectionPool pool) {
         this.folder = folder;
+        this.file = file;
         this.source = source;
         this.pool = pool;
     }
@@ -82,8 +85,13 @@ public final class H2Database implements AutoCloseable {
                 if (!DatabaseDamage.isCauseOf(e)) {
                     throw e;
                 }
-                setAside(folder.resolve(schema.name() + ".mv.db"), e);
-                return openFile(folder, schema, writeDelayMs);
+                Path kept = setAside(fileOf(folder, schema), e);
+                H2Database empty = openFile(folder, schema, writeDelayMs);
+                empty.alarms.raise(
+                        empty.file,
+                        "was damaged and is replaced by an empty database: its audit records or chart history are lost. The old file is kept as %s (%s)"
+                                .formatted(kept.getFileName(), e.getMessage()));
+                return empty;
             }
         } catch (SQLException e) {
             throw new ManagementException(
@@ -93,7 +101,11 @@ public final class H2Database implements AutoCloseable {
         }
     }
 
-    private static void setAside(Path file, SQLException damage) throws SQLException {
+    private static Path fileOf(Path folder, Schema schema) {
+        return folder.resolve(schema.name() + ".mv.db");
+    }
+
+    private static Path setAside(Path file, SQLException damage) throws SQLException {
         Path kept =
                 IntStream.rangeClosed(1, DAMAGED_FILES_MAX)
                         .mapToObj(n -> file.resolveSibling(file.getFileName() + ".damaged-" + n))
@@ -106,12 +118,7 @@ public final class H2Database implements AutoCloseable {
             damage.addSuppressed(e);
             throw damage;
         }
-        LOG.error(
-                "The database {} is damaged and is replaced by an empty one. The old file is kept"
-                        + " as {}. Check the disk. Cause: {}",
-                file,
-                kept,
-                damage.getMessage());
+        return kept;
     }
 
     private static H2Database openFile(Path folder, Schema schema, long writeDelayMs)
@@ -136,11 +143,24 @@ public final class H2Database implements AutoCloseable {
             pool.dispose();
             throw e;
         }
-        return new H2Database(folder, source, pool);
+        return new H2Database(folder, fileOf(folder, schema), source, pool);
     }
 
     Path folder() {
         return folder;
+    }
+
+    Path file() {
+        return file;
+    }
+
+    DamageAlarms damage() {
+        return alarms;
+    }
+
+    /** Returns the alarms about damage to this database and to the copies of its content. */
+    public NodeAlarmSource alarms() {
+        return alarms;
     }
 
     /** Writes all committed transactions to the device. */
@@ -182,7 +202,7 @@ public final class H2Database implements AutoCloseable {
                 visitor.visit(rows);
             }
         } catch (SQLException e) {
-            throw failed(e);
+            throw failed(inspect(e));
         }
     }
 
@@ -208,8 +228,20 @@ public final class H2Database implements AutoCloseable {
                 connection.setAutoCommit(true);
             }
         } catch (SQLException e) {
-            throw failed(e);
+            throw failed(inspect(e));
         }
+    }
+
+    /** Raises an alarm if the failure shows that the file is damaged. */
+    private SQLException inspect(SQLException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof MVStoreException store
+                    && (store.getErrorCode() == DataUtils.ERROR_FILE_CORRUPT
+                            || store.getErrorCode() == DataUtils.ERROR_CHUNK_NOT_FOUND)) {
+                alarms.raise(file, "is damaged, and parts of it are unreadable");
+            }
+        }
+        return failure;
     }
 
     /** Who has waited for a connection must not open the database again. */

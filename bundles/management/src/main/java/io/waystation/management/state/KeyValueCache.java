@@ -217,12 +217,19 @@ public final class KeyValueCache {
         try {
             rows = readRows();
         } catch (ManagementException e) {
-            LOG.error("Failed to read users and settings from H2: {}", e.getMessage());
+            reportRows("cannot be read (" + e.getMessage() + ")");
             return verified.orElseThrow(() -> e);
         }
         if (verified.isPresent() && verified.get().revision() >= rows.revision()) {
             if (!verified.get().equals(rows)) {
                 LOG.warn("Users and settings in H2 are damaged or old; using {}", file.path());
+                // Older rows are normal after a crash between the two writes.
+                if (rows.revision() == 0) {
+                    reportRows("was missing or empty: this node's audit records are lost");
+                } else if (rows.revision() == verified.get().revision()
+                        && !rows.values().equals(verified.get().values())) {
+                    reportRows("held damaged users or settings, which are repaired");
+                }
                 writeRows(verified.get());
             }
             return verified.get();
@@ -238,11 +245,21 @@ public final class KeyValueCache {
         return rows;
     }
 
+    private void reportRows(String what) {
+        if (!database.damage().isRaised(database.file())) {
+            database.damage().raise(database.file(), what);
+        }
+    }
+
     private Optional<KeyValues> readFile() {
         try {
             return file.read();
         } catch (IOException e) {
-            LOG.error("Failed to read {}; using the copy in H2: {}", file.path(), e.toString());
+            database.damage()
+                    .raise(
+                            file.path(),
+                            "cannot be read (%s), so users and settings come from the database or the controller. If accounts are missing, run 'waystation setup' or restore a backup with --settings"
+                                    .formatted(e.getMessage()));
             return Optional.empty();
         }
     }

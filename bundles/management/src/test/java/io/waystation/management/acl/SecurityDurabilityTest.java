@@ -9,6 +9,7 @@ import io.waystation.controller.KeyValues;
 import io.waystation.management.service.ConsoleSynchronizer;
 import io.waystation.management.state.H2Database;
 import io.waystation.management.state.KeyValueCache;
+import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.file.DurableFiles;
 
 import jdk.jfr.Recording;
@@ -173,6 +174,27 @@ final class SecurityDurabilityTest {
         try (Node node = new Node(home)) {
             node.assertTight();
             assertEquals(before.values(), node.store.now().values());
+            // Earlier releases wrote no key-values, so its absence is not damage.
+            boolean isReported =
+                    file.equals(DATABASE) || (file.equals(KEY_VALUES) && !damage.equals("delete"));
+            assertEquals(
+                    isReported ? List.of(home.resolve(file).toFile().getName()) : List.of(),
+                    node.database.alarms().alarms().stream().map(ReplicaAlarm::subject).toList());
+        }
+    }
+
+    @Test
+    void losingBothCopiesOfTheAccountsRaisesAlarmsAndKeepsAccessControlOn() throws IOException {
+        KeyValues unused = tighten();
+        damage(home.resolve(DATABASE), "zero");
+        damage(home.resolve(KEY_VALUES), "zero");
+
+        try (Node node = new Node(home)) {
+            node.assertTight();
+            assertFalse(node.store.now().values().containsKey("account.ada"));
+            assertEquals(
+                    List.of("FILE_DAMAGED", "FILE_DAMAGED"),
+                    node.database.alarms().alarms().stream().map(ReplicaAlarm::kind).toList());
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.management.ManagementException;
 import io.waystation.management.audit.AuditEntry;
 import io.waystation.management.audit.AuditRecord;
 import io.waystation.management.audit.AuditStore;
@@ -82,6 +83,24 @@ final class H2DatabaseTest {
         }
         long written = hanging.stream().filter(it -> it.state() == Future.State.SUCCESS).count();
         assertTrue(newestIn(folder.resolve("live")) > written);
+    }
+
+    @Test
+    void damageThatAQueryFindsRaisesAnAlarm(@TempDir Path folder) throws Exception {
+        try (H2Database database = ConsoleSynchronizer.openDatabase(folder)) {
+            boolean unused =
+                    database.update(
+                            "insert into key_value select x, space(900) from system_range(1, 500)");
+        }
+        try (H2Database database = ConsoleSynchronizer.openDatabase(folder)) {
+            byte[] intact = Files.readAllBytes(folder.resolve(FILE));
+            Files.write(folder.resolve(FILE), new byte[intact.length]);
+            assertThrows(
+                    ManagementException.class,
+                    () -> database.query("select text from key_value", row -> row.getString(1)));
+            assertEquals(FILE, database.alarms().alarms().getFirst().subject());
+            Files.write(folder.resolve(FILE), intact);
+        }
     }
 
     private static void takeNumber(

@@ -1,0 +1,47 @@
+package io.waystation.management.state;
+
+import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.spi.alarm.ReplicaAlarm;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+
+/** Reports each damaged management file for an hour after its last finding. Thread-safe. */
+final class DamageAlarms implements NodeAlarmSource {
+    private static final Logger LOG = LoggerFactory.getLogger(DamageAlarms.class);
+    private static final long DURATION_NS = TimeUnit.HOURS.toNanos(1);
+
+    private record Finding(ReplicaAlarm alarm, long foundNs) {}
+
+    private final Map<Path, Finding> findings = new ConcurrentSkipListMap<>();
+
+    /**
+     * @param what continues a sentence that begins with the file, and says what is lost
+     */
+    void raise(Path file, String what) {
+        String message = file + " " + what + ". Check the disk.";
+        ReplicaAlarm alarm =
+                new ReplicaAlarm("FILE_DAMAGED", String.valueOf(file.getFileName()), 0, message);
+        if (findings.put(file, new Finding(alarm, System.nanoTime())) == null) {
+            LOG.error("{}", message);
+        }
+    }
+
+    boolean isRaised(Path file) {
+        return findings.containsKey(file);
+    }
+
+    @Override
+    public List<ReplicaAlarm> alarms() {
+        return findings.values().stream()
+                .filter(finding -> System.nanoTime() - finding.foundNs < DURATION_NS)
+                .map(Finding::alarm)
+                .toList();
+    }
+}
