@@ -12,7 +12,9 @@ import io.waystation.broker.node.HostedGroup;
 import io.waystation.broker.replica.RetainedStore;
 import io.waystation.broker.replica.RetainedStores;
 import io.waystation.broker.replica.scrub.ScrubTarget;
+import io.waystation.broker.replica.scrub.Scrubber;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +48,7 @@ class DamagedReplicaTest {
     /** Together more than a store keeps in memory, and than replicas compare at a start. */
     private static final int MESSAGES = 40;
 
+    private static final int PAGE_BYTES = 4096;
     private static final String PADDING = "x".repeat(70_000);
 
     private final ThreeBrokers brokers;
@@ -78,6 +83,44 @@ class DamagedReplicaTest {
         assertEquals(sent, consume());
         assertRepaired(N1);
         assertTrue(reportsDamage(brokers.awaitSettled(), N1), "the master repeats the alarm");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    @Tag("full")
+    @Tag("recovery")
+    void theScrubFindsAZeroedLeafAndTheReplicaIsRebuilt(String strategy) throws Exception {
+        fill(strategy);
+        brokers.await(
+                "a sealed segment",
+                () ->
+                        brokers.segments(N3).size() > 1
+                                && Files.exists(brokers.segments(N3).getFirst().resolve("sealed")));
+        brokers.stop(N3);
+        zeroLastLeaf(brokers.segments(N3).getFirst().resolve("data.mdb"));
+        brokers.start(N3);
+        ScrubTarget target = brokers.broker(N3).maintenance().scrubTarget();
+        try (Scrubber unused =
+                new Scrubber(
+                        new Scrubber.Options(1, 16 << 20, 10),
+                        () -> List.of(target),
+                        new ThreadEnvironment((name, failure) -> failure.printStackTrace()))) {
+            brokers.await("the alarm", () -> reportsDamage(N1, N3));
+        }
+        assertRepaired(N3);
+        assertEquals(sent, consume());
+    }
+
+    /** Follows the newest commit's root to its last leaf. */
+    private static void zeroLastLeaf(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        ByteBuffer all = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
+        int meta = all.getLong(144) > all.getLong(PAGE_BYTES + 144) ? 0 : PAGE_BYTES;
+        int at = all.getInt(meta + 128) * PAGE_BYTES;
+        while (all.getShort(at + 10) == 1) {
+            at = all.getInt(at + all.getShort(at + all.getShort(at + 12) - 2)) * PAGE_BYTES;
+        }
+        Files.write(file, all.put(at, new byte[PAGE_BYTES]).array());
     }
 
     @ParameterizedTest

@@ -19,8 +19,9 @@ import io.waystation.system.drill.ThreeNodes;
 import io.waystation.wire.body.MessageQueue;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -47,11 +48,12 @@ final class DamagedDiskTest {
     private static final int PAGE_BYTES = 4096;
     private static final String PADDING = "x".repeat(1000);
 
-    @Test
-    void aFlippedBitAZeroedPageAndALostJournalAreRepaired() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "raft"})
+    void aFlippedBitAZeroedPageAndALostJournalAreRepaired(String strategy) throws Exception {
         Map<String, String> smallFiles =
                 Map.of("store.segment.bytes", "1048576", "store.lmdb.bytes", "262144");
-        try (ThreeNodes nodes = new ThreeNodes("sync", smallFiles)) {
+        try (ThreeNodes nodes = new ThreeNodes(strategy, smallFiles)) {
             nodes.start();
             send(nodes);
             String master = nodes.master();
