@@ -1,8 +1,12 @@
 package io.waystation.controller.protocol;
 
+import io.waystation.controller.Configuration;
+import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.GroupCommand.Configure;
 import io.waystation.controller.GroupRecord;
+import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.ReplicaView;
+import io.waystation.controller.Revision;
 import io.waystation.controller.protocol.Message.Placed;
 import io.waystation.controller.protocol.Message.SelfElected;
 import io.waystation.controller.protocol.Message.Wished;
@@ -19,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Which nodes belong to each group, for the voter that leads: when they may come and go, and that
@@ -38,13 +43,34 @@ final class GroupMembers {
     }
 
     /** The change towards who is wanted that can be made now; null when there is none. */
-    @Nullable Configure change(GroupRecord group) {
+    @Nullable ControllerCommand change(GroupRecord group, Configuration configuration) {
         List<NodeId> wanted = group.wanted();
         if (group.isSelfElected()) {
             List<NodeId> told = selfElected.members(group.group(), wanted);
-            return told.isEmpty() ? null : new Configure(group.group(), told);
+            if (told.isEmpty()) {
+                return null;
+            }
+            return told.containsAll(wanted) || group.options().containsKey(Configuration.MEMBERS)
+                    ? new Configure(group.group(), told)
+                    : keepWanted(group, configuration);
         }
         return mayBecome(group, wanted) ? new Configure(group.group(), wanted) : null;
+    }
+
+    /**
+     * Writes the desired members into the configuration. Until then they are the actual members,
+     * which lack a replica while it rejoins under a new member id: it would be removed for good.
+     */
+    private ReplaceConfiguration keepWanted(GroupRecord group, Configuration configuration) {
+        Map<String, String> values = new HashMap<>(configuration.values());
+        values.put(
+                Configuration.key(group.group(), Configuration.MEMBERS),
+                group.wanted().stream().map(NodeId::value).collect(Collectors.joining("+")));
+        // Equal commands within a second, so that a proposal in flight is not repeated each tick.
+        long timeMs = ports.wallMs() / 1_000 * 1_000;
+        long revision = configuration.revision();
+        return new ReplaceConfiguration(
+                timeMs + revision, "controller", timeMs, revision, Revision.NONE, values);
     }
 
     /** Nobody who has all goes while one that has, and stays, is not heard of. */

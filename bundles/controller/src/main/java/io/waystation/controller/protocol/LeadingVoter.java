@@ -124,7 +124,7 @@ final class LeadingVoter {
                             }
                         });
         for (GroupRecord group : state.groups().values()) {
-            Configure change = members.change(group);
+            ControllerCommand change = members.change(group, state.configuration());
             if (change != null) {
                 consider(change);
             }

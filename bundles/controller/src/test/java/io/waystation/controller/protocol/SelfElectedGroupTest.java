@@ -61,6 +61,20 @@ final class SelfElectedGroupTest {
                 asks(C, List.of()));
     }
 
+    @Test
+    void aReplicaThatRejoinsAsANewMemberIsStillWanted() {
+        voter.ticks();
+
+        // The master has removed C's old member; the new one is a learner.
+        asks(A, List.of(A, B));
+        voter.ticks();
+        voter.ticks();
+        assertEquals(List.of(A, B), voter.membersOf(GROUP));
+        Map<String, String> options = Map.of(Configuration.MEMBERS, "a+b+c");
+        GroupWish wish = new GroupWish(List.of(A, B, C), Set.of(), options, Era.FIRST);
+        assertEquals(List.of(new Sent(C, new Wished(GROUP, wish))), asks(C, List.of()));
+    }
+
     /** What a node gets for an answer. */
     private List<Sent> asks(NodeId node, List<NodeId> members) {
         return voter.hears(node, new SelfElected(GROUP, members, Map.of("strategy", "raft")));
