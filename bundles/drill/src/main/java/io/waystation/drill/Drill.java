@@ -364,7 +364,7 @@ public final class Drill {
                                 Violation.LOSS_ABOVE_LIMIT,
                                 sites == null
                                         ? List.of()
-                                        : sites.lossesAbove(options.siteLossBytesMax()))
+                                        : sites.lossesAbove(options.siteLossBytesMax(), stored))
                         .with(Violation.STATES_DIFFER, differences);
         return new DrillReport(options, verdict, stops, longest, failed);
     }

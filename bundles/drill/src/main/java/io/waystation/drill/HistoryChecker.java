@@ -56,16 +56,26 @@ final class HistoryChecker {
             List<Seen> stored,
             Set<String> ordered,
             Set<Seen> quarantined) {
+        Set<Seen> dropped = absentFrom(stored, quarantined);
         HistoryChecker checker =
                 new HistoryChecker(
                         sends,
                         received,
-                        Stream.concat(quarantined.stream(), stored.stream()).toList(),
+                        Stream.concat(dropped.stream(), stored.stream()).toList(),
                         ordered);
         checker.checkAcknowledged();
         checker.checkOrder();
-        checker.checkReceived(quarantined);
+        checker.checkReceived(dropped);
         return checker.verdict(checker.checkCopies());
+    }
+
+    /** Omits the messages that the group still has, as a retained store holds those too. */
+    static Set<Seen> absentFrom(List<Seen> stored, Set<Seen> quarantined) {
+        Map<Place, Label> byPlace = new HashMap<>();
+        stored.forEach(seen -> byPlace.put(seen.place(), seen.label()));
+        return quarantined.stream()
+                .filter(seen -> !seen.label().equals(byPlace.get(seen.place())))
+                .collect(Collectors.toSet());
     }
 
     private void checkAcknowledged() {

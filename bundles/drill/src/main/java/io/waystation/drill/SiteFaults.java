@@ -1,5 +1,7 @@
 package io.waystation.drill;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.waystation.drill.api.ApiException;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.Patience;
@@ -8,6 +10,7 @@ import io.waystation.drill.cluster.SiteControl;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,10 @@ final class SiteFaults {
     private final Patience patience;
     private final Duration timeout;
     private final Set<String> lostSites = new TreeSet<>();
+
+    /** The body size of each message in a retained store, by the store's id. */
+    private final Map<String, Map<Seen, Integer>> retained = new HashMap<>();
+
     private String primary = "a";
     private int epoch = 1;
 
@@ -86,33 +93,51 @@ final class SiteFaults {
         for (String site : lostSites) {
             sites.visitQuarantine(
                     site,
-                    (group, message) -> {
+                    (entry, message) -> {
                         if (message.path("topic").asText().equals(topic)) {
-                            String body =
-                                    new String(
-                                            Base64.getDecoder()
-                                                    .decode(message.path("body").asText()),
-                                            StandardCharsets.UTF_8);
-                            found.add(
-                                    new Seen(
-                                            Label.ofBody(body),
-                                            new Place(
-                                                    group,
-                                                    message.path("queue").asInt(),
-                                                    message.path("offset").asLong()),
-                                            0));
+                            found.add(note(entry, message));
                         }
                     });
         }
         return found;
     }
 
-    /** Describes each failover that lost more of a group's log than the recovery-point limit. */
-    List<String> lossesAbove(long limit) {
+    private Seen note(JsonNode entry, JsonNode message) {
+        byte[] body = Base64.getDecoder().decode(message.path("body").asText());
+        Seen seen =
+                new Seen(
+                        Label.ofBody(new String(body, StandardCharsets.UTF_8)),
+                        new Place(
+                                entry.path("group").asText(),
+                                message.path("queue").asInt(),
+                                message.path("offset").asLong()),
+                        0);
+        if (!SiteControl.isTail(entry)) {
+            retained.computeIfAbsent(entry.path("id").asText(), _ -> new HashMap<>())
+                    .put(seen, body.length);
+        }
+        return seen;
+    }
+
+    /**
+     * Describes each failover that lost more of a group's log than the recovery-point limit. Call
+     * it after {@link #quarantined}.
+     *
+     * @param stored the messages that the groups have at the end
+     */
+    List<String> lossesAbove(long limit, List<Seen> stored) {
         Map<String, Long> losses = new TreeMap<>();
         lostSites.forEach(site -> losses.putAll(sites.quarantinedBytes(site)));
-        patience.say("bytes lost, by quarantined tail: " + losses);
+        retained.forEach((id, bodies) -> losses.put(id, lostBytes(bodies, stored)));
+        patience.say("bytes lost, by quarantine entry: " + losses);
         return aboveLimit(losses, limit);
+    }
+
+    /** A retained store also holds what was mirrored, so its size is not the loss. */
+    static long lostBytes(Map<Seen, Integer> bodyBytes, List<Seen> stored) {
+        return HistoryChecker.absentFrom(stored, bodyBytes.keySet()).stream()
+                .mapToLong(seen -> bodyBytes.getOrDefault(seen, 0))
+                .sum();
     }
 
     static List<String> aboveLimit(Map<String, Long> losses, long limit) {

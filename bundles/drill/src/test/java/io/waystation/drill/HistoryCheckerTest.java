@@ -39,6 +39,14 @@ class HistoryCheckerTest {
     }
 
     @Test
+    void aRetainedCopyOfAStoredMessageIsNoDuplicateAndNoDelivery() {
+        received.remove(3);
+        Verdict verdict =
+                HistoryChecker.check(sends, received, stored, Set.of(PRODUCER), Set.of(seen(3, 3)));
+        assertEquals(Set.of(Violation.NEVER_RECEIVED), verdict.violations().keySet());
+    }
+
+    @Test
     void whatWasReceivedTwiceIsNoViolation() {
         received.add(seen(3, 3));
         assertEquals(Map.of(), check().violations());

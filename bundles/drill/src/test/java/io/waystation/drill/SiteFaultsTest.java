@@ -9,6 +9,17 @@ import java.util.Map;
 
 final class SiteFaultsTest {
     @Test
+    void aRetainedStoreLosesOnlyWhatTheGroupLacks() {
+        Map<Seen, Integer> store = Map.of(seen(1, 0, 0), 100, seen(2, 1, 0), 20, seen(3, 2, 0), 3);
+
+        assertEquals(23, SiteFaults.lostBytes(store, List.of(seen(1, 0, 7), seen(4, 1, 8))));
+    }
+
+    private static Seen seen(long sequence, long offset, long atNs) {
+        return new Seen(new Label("p", sequence), new Place("g1", 0, offset), atNs);
+    }
+
+    @Test
     void onlyALossAboveTheLimitIsAViolation() {
         Map<String, Long> losses = Map.of("at", 64L << 20, "above", (64L << 20) + 1);
 

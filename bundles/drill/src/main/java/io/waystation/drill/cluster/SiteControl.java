@@ -68,8 +68,8 @@ public final class SiteControl implements AutoCloseable {
         relays.heal();
     }
 
-    /** Visits the quarantined messages of a site's nodes, each with the name of its group. */
-    public void visitQuarantine(String site, BiConsumer<String, JsonNode> visitor) {
+    /** Visits the quarantined messages of a site's nodes, each with its entry of the listing. */
+    public void visitQuarantine(String site, BiConsumer<JsonNode, JsonNode> visitor) {
         for (String node : nodes(site)) {
             try (ApiClient api = cluster.node(node).api(cluster.plan())) {
                 for (JsonNode tail : quarantineOf(api, node)) {
@@ -79,11 +79,7 @@ public final class SiteControl implements AutoCloseable {
                                     + "/messages?from=";
                     for (long next = 0; next >= 0; ) {
                         JsonNode page = api.get(path + next);
-                        page.path("messages")
-                                .forEach(
-                                        message ->
-                                                visitor.accept(
-                                                        tail.path("group").asText(), message));
+                        page.path("messages").forEach(message -> visitor.accept(tail, message));
                         next = page.path("next").asLong(-1);
                     }
                 }
@@ -97,8 +93,7 @@ public final class SiteControl implements AutoCloseable {
         for (String node : nodes(site)) {
             try (ApiClient api = cluster.node(node).api(cluster.plan())) {
                 for (JsonNode tail : quarantineOf(api, node)) {
-                    // A retained store also holds what was mirrored.
-                    if (tail.path("cause").asText("truncated").equals("truncated")) {
+                    if (isTail(tail)) {
                         sizes.put(
                                 node + "/" + tail.required("id").asText(),
                                 tail.required("bytes").asLong());
@@ -107,6 +102,11 @@ public final class SiteControl implements AutoCloseable {
             }
         }
         return sizes;
+    }
+
+    /** Returns whether an entry of the listing is a log tail rather than a retained store. */
+    public static boolean isTail(JsonNode entry) {
+        return entry.path("cause").asText("truncated").equals("truncated");
     }
 
     /** Every node lists the entries of all nodes; one of an earlier release only its own. */
