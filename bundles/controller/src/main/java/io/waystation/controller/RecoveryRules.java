@@ -116,7 +116,10 @@ public record RecoveryRules(
         return next.withVersion(Math.max(next.version(), version) + 1);
     }
 
-    /** The epoch names no last frame, so that a returning replica truncates nothing unretained. */
+    /**
+     * The epoch names no last frame, so that a returning replica truncates nothing unretained. It
+     * names only a term: its first master keeps a log that reaches that term whole.
+     */
     private Era era(GroupRecord group) {
         Term last =
                 Stream.of(lastKnownTerm(group), log(group).term())
@@ -126,8 +129,15 @@ public record RecoveryRules(
                 isSelfElected(group) ? SYNC : strategy(group),
                 false,
                 Term.of(last.promotion(), last.generation() + GENERATION_GAP, 0),
-                LogEnd.EMPTY,
+                new LogEnd(0, termOfLastMaster(group), 0),
                 Map.of());
+    }
+
+    /** A log that ends in this term or a later one has nothing that a known master has replaced. */
+    private Term termOfLastMaster(GroupRecord group) {
+        return wasInSync(group) && logs.containsKey(group.group())
+                ? log(group).term()
+                : lastKnownTerm(group);
     }
 
     private Reach beyondLostReplicas(GroupRecord group) {
@@ -151,9 +161,12 @@ public record RecoveryRules(
      * Records that are not known to be committed may then have been acknowledged, and are kept.
      */
     public boolean commitsWholeLog(GroupRecord group) {
-        return restartsHere(group)
-                && survivors(group).size() == 1
-                && (wasInSync(group) || log(group).term().compareTo(lastKnownTerm(group)) >= 0);
+        return survivors(group).size() == 1 && keepsWholeLog(group);
+    }
+
+    /** The elected log is this one or a longer one, so it reaches that term too. */
+    private boolean keepsWholeLog(GroupRecord group) {
+        return restartsHere(group) && log(group).term().compareTo(termOfLastMaster(group)) >= 0;
     }
 
     /** Describes the outcome for each group. */
@@ -183,8 +196,8 @@ public record RecoveryRules(
         if (survivors.stream().noneMatch(group::hasAll)) {
             return "all messages since the survivors fell out of sync";
         }
-        if (!commitsWholeLog(group)) {
-            return "the last messages of the lost master; those that a survivor has move to the"
+        if (!keepsWholeLog(group)) {
+            return "the last messages of the lost master; those that a survivor has may move to the"
                     + " quarantine";
         }
         boolean isAsync = group.options().getOrDefault("strategy", strategy(group)).equals(ASYNC);

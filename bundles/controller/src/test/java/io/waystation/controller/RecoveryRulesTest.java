@@ -59,6 +59,7 @@ final class RecoveryRulesTest {
         RecoveryRules rules = rules(fixture, "sync", A, C);
 
         assertFalse(rules.commitsWholeLog(fixture.group()));
+        assertEquals(fixture.group().term(), recovered(rules).era().start().term());
         assertEquals(
                 "all messages since the survivors fell out of sync",
                 rules.plans().getFirst().loss());

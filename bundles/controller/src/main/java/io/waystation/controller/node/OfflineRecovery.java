@@ -107,6 +107,12 @@ public final class OfflineRecovery implements QuorumRecovery {
         if (!state.voters().nodes().contains(request.self())) {
             notes.add("Warning: this node is no longer a voter, so its state may be old");
         }
+        if (request.lost() == null && lost.size() > 1) {
+            notes.add(
+                    "All other voters count as lost. If one of them still has its data, name only"
+                        + " the rest with --lost; otherwise messages that only it has move to the"
+                        + " quarantine when it returns");
+        }
         RecoveryRules rules =
                 new RecoveryRules(
                         state,

@@ -14,7 +14,8 @@ import java.util.TreeMap;
  * @param strategy its name; empty in the first epoch, which uses the nodes' settings
  * @param isSelfElected whether the replicas elect their master themselves
  * @param since the exclusive lower bound of the epoch's terms
- * @param start the last frame of the previous epoch, whose later frames are void
+ * @param start the last frame of the previous epoch, whose later frames are void; after {@code
+ *     cluster recover}, index 0 and the term of the last known master
  * @param founders the initial members, by {@linkplain ReplicaIdentity#replicaId replica id}; a
  *     majority of them has the log up to the start
  */

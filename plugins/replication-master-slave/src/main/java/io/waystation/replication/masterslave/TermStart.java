@@ -4,6 +4,7 @@ import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.replication.ReplicaContext;
 
@@ -27,7 +28,8 @@ final class TermStart {
         Term term = election.term();
         long start = election.reach().start();
         boolean isLossy = log.bounds().endPosition() < start;
-        if (isLossy && !isOfLastMaster(log.bounds().lastTerm(), term)) {
+        Term last = log.bounds().lastTerm();
+        if (isLossy && !isOfLastMaster(last, term) && !isRecoveredWhole(last, election)) {
             leaveOwnTail(context, log, term);
         }
         long index = log.lastIndex() + 1;
@@ -51,6 +53,18 @@ final class TermStart {
     private static boolean isOfLastMaster(Term last, Term now) {
         // Numbers restart at a change of strategy; the unclean election adds one generation.
         return last.number() + 1 == now.number() && now.generation() - last.generation() <= 1;
+    }
+
+    /**
+     * Whether this is the first election after {@code cluster recover}, and the log reaches the
+     * term of the last known master. Only such an epoch starts with a term but without a frame.
+     */
+    private static boolean isRecoveredWhole(Term last, GroupDecision election) {
+        Era era = election.era();
+        return era.start().index() == 0
+                && !era.start().term().equals(Term.NONE)
+                && last.compareTo(era.start().term()) >= 0
+                && isOfLastMaster(era.since(), election.term());
     }
 
     /**

@@ -38,7 +38,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What a hand-over and an ordinary failover leave in the quarantine of whole nodes. */
+/** What a hand-over, a failover and a recovery leave in the quarantine of whole nodes. */
 @Tag("full")
 @Tag("recovery")
 final class FailoverTailTest {
@@ -134,6 +134,41 @@ final class FailoverTailTest {
                 await(() -> !quarantine.alarms().isEmpty());
                 assertEquals(alarmedEntries, quarantine.alarms().getFirst().value());
             }
+        }
+    }
+
+    @Test
+    void recoveryWithTwoSurvivorsKeepsTheLastAcknowledgedMessages() throws Exception {
+        try (Deployment cluster = deploy("sync")) {
+            String lost = start(cluster);
+            List<String> survivors = NODES.stream().filter(node -> !node.equals(lost)).toList();
+            try (RawClient client = new RawClient(cluster.brokerAddress(lost), TIMEOUT_MS)) {
+                assertEquals(ResponseCode.SUCCESS, client.send(TOPIC, "last").code());
+                // The slaves would learn of the commit with the master's next heartbeat.
+                cluster.kill(NODES);
+            }
+            String first = survivors.getFirst();
+            String plan =
+                    cluster.node(first)
+                            .execute(
+                                    "cluster",
+                                    "recover",
+                                    "--yes",
+                                    "--lost",
+                                    cluster.node(lost).id().value());
+            for (String node : survivors) {
+                assertEquals(Optional.empty(), cluster.start(node, Duration.ZERO));
+            }
+            await(
+                    () ->
+                            isAcknowledged(cluster, first)
+                                    || isAcknowledged(cluster, survivors.getLast()));
+
+            assertEquals("[]", cluster.node(first).api().get("/quarantine").toString());
+            try (RawClient client = new RawClient(cluster.brokerAddress(first), TIMEOUT_MS)) {
+                await(() -> client.read(TOPIC, 0).containsValue("last"));
+            }
+            assertTrue(plan.contains("nothing, unless"), plan);
         }
     }
 
