@@ -130,6 +130,11 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
     }
 
     @Override
+    public String omission(String id) {
+        return find(id).map(QuarantineEntry::omission).orElse("");
+    }
+
+    @Override
     public boolean readJms(String id, Predicate<byte[]> envelopes) {
         return use(id, "read", entry -> entry.readJms(each -> envelopes.test(each.encode())));
     }

@@ -29,6 +29,11 @@ interface QuarantineEntry {
     /** Reads the messages from a number on, until the predicate returns false. */
     void read(long from, Predicate<KeptMessage> messages) throws IOException;
 
+    /** Returns what {@link #read} skips; empty if nothing. */
+    default String omission() {
+        return "";
+    }
+
     void readJms(Predicate<JmsFields> envelopes) throws IOException;
 
     void remove() throws IOException;

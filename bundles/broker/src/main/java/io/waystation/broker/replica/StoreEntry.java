@@ -123,6 +123,11 @@ final class StoreEntry implements QuarantineEntry {
     }
 
     @Override
+    public String omission() {
+        return awaitIndex(services.clock.monotonicNs() + INDEX_WAIT_NS).summary().problem();
+    }
+
+    @Override
     public void readJms(Predicate<JmsFields> envelopes) throws IOException {
         if (!awaitIndex(services.clock.monotonicNs() + INDEX_WAIT_NS).hasJms()) {
             return;

@@ -109,7 +109,9 @@ public final class QuarantineAgent {
                         messages.add(QuarantinedMessage.of(number, message));
                     }
                 };
-        return new QuarantinedMessages(scan(page.id, reading), messages);
+        long next = scan(page.id, reading);
+        return new QuarantinedMessages(
+                next, messages, next < 0 ? ask(service -> service.omission(page.id)) : "");
     }
 
     Republished republish(Page page) {

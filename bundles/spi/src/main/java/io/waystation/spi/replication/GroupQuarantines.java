@@ -51,4 +51,9 @@ public interface GroupQuarantines {
     default boolean readJms(String id, Predicate<byte[]> envelopes) {
         return group(id).isPresent();
     }
+
+    /** Returns what a complete read of an entry has skipped, in English; empty if nothing. */
+    default String omission(String id) {
+        return "";
+    }
 }

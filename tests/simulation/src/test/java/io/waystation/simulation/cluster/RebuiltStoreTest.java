@@ -1,6 +1,7 @@
 package io.waystation.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.GroupSetup;
@@ -11,6 +12,7 @@ import io.waystation.broker.replica.RetainedStores;
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.replication.KeptTail;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
@@ -127,6 +129,41 @@ class RebuiltStoreTest {
                 assertEquals(List.of("last 0", "timer"), all.subList(all.size() - 2, all.size()));
                 String detail = quarantine.list().getLast().detail();
                 assertTrue(detail.matches("zeroed; [0-9]+ damaged records .*"), detail);
+                assertEquals(detail, "zeroed; " + quarantine.omission("g1.damaged-1"));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"overwritten", "emptied", "deleted"})
+    void aStoreThatDoesNotOpenIsNeverReadAsEmpty(String damage) throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
+            new GroupOperator(brokers).send(TOPIC, "before", 10);
+            brokers.awaitEqual();
+            brokers.stop(N3);
+            Path state = brokers.folder(N3).resolve("state/data.mdb");
+            Files.delete(state);
+            if (!damage.equals("deleted")) {
+                Files.write(state, new byte[damage.equals("emptied") ? 0 : 64 << 10]);
+            }
+            RetainedStores.beside(brokers.folder(N3))
+                    .retain(
+                            ThreeBrokers.GROUP,
+                            brokers.folder(N3),
+                            RetainedStore.Cause.DAMAGED,
+                            damage);
+
+            try (NodeQuarantine quarantine = quarantine(brokers, N3)) {
+                WaystationException failure =
+                        assertThrows(
+                                WaystationException.class,
+                                () -> quarantine.read("g1.damaged-1", _ -> true));
+                assertTrue(
+                        String.valueOf(failure.getMessage()).contains("unreadable: "),
+                        failure::toString);
+                KeptTail entry = quarantine.list().getLast();
+                assertEquals(KeptTail.UNKNOWN, entry.messages());
+                assertTrue(entry.detail().startsWith(damage + "; unreadable: "), entry.detail());
             }
         }
     }

@@ -29,20 +29,25 @@ final class QuarantineExport implements DownloadHandler {
 
     @Override
     public void handleDownloadRequest(DownloadEvent event) throws IOException {
+        // A failure must abort the download. Closing the stream would end it as a complete file.
+        QuarantinedMessages some = operator.quarantines().messages(tail, 0);
         event.setFileName("messages.jsonl");
         event.setContentType("application/x-ndjson");
-        try (Writer out =
+        Writer out =
                 new BufferedWriter(
-                        new OutputStreamWriter(event.getOutputStream(), StandardCharsets.UTF_8))) {
-            long next = 0;
-            while (next >= 0) {
-                QuarantinedMessages some = operator.quarantines().messages(tail, next);
-                for (QuarantinedMessage message : some.messages()) {
-                    out.write(new String(Json.bytes(message), StandardCharsets.UTF_8));
-                    out.write('\n');
-                }
-                next = some.next();
-            }
+                        new OutputStreamWriter(event.getOutputStream(), StandardCharsets.UTF_8));
+        write(some, out);
+        while (some.next() >= 0) {
+            some = operator.quarantines().messages(tail, some.next());
+            write(some, out);
+        }
+        out.close();
+    }
+
+    private static void write(QuarantinedMessages some, Writer out) throws IOException {
+        for (QuarantinedMessage message : some.messages()) {
+            out.write(new String(Json.bytes(message), StandardCharsets.UTF_8));
+            out.write('\n');
         }
     }
 }

@@ -122,6 +122,15 @@ public final class QuarantineCommand extends CommandGroup {
                 DurableFiles.fsync(part);
                 DurableFiles.move(part, whole);
                 tell(whole, messages);
+                String omission = some.path("omission").asText();
+                if (!omission.isEmpty()) {
+                    throw new StartException(
+                            "The export is incomplete: "
+                                    + omission
+                                    + ". "
+                                    + whole
+                                    + " has the intact messages");
+                }
             } catch (IOException e) {
                 throw new StartException("The directory " + out + " cannot be written: " + e, e);
             }
