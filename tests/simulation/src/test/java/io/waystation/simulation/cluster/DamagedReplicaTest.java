@@ -89,7 +89,7 @@ class DamagedReplicaTest {
     @ValueSource(strings = {"sync", "raft"})
     @Tag("full")
     @Tag("recovery")
-    void theScrubFindsAZeroedLeafAndTheReplicaIsRebuilt(String strategy) throws Exception {
+    void aZeroedLeafRaisesTheAlarmAndTheReplicaIsRebuilt(String strategy) throws Exception {
         fill(strategy);
         brokers.await(
                 "a sealed segment",
@@ -99,6 +99,7 @@ class DamagedReplicaTest {
         brokers.stop(N3);
         zeroLastLeaf(brokers.segments(N3).getFirst().resolve("data.mdb"));
         brokers.start(N3);
+        // At the latest, the scrub finds it.
         ScrubTarget target = brokers.broker(N3).maintenance().scrubTarget();
         try (Scrubber unused =
                 new Scrubber(
