@@ -67,7 +67,16 @@ final class ScenarioGenerator {
 
     private ScenarioGenerator(long seed) {
         random = new SplittableRandom(seed);
-        layout = LAYOUTS.get(Math.floorMod(seed, LAYOUTS.size()));
+        layout = layoutOf(seed);
+    }
+
+    /**
+     * Two sites of three nodes cost four times as much as the rest, so they skip every other turn.
+     */
+    private static Layout layoutOf(long seed) {
+        Layout layout = LAYOUTS.get(Math.floorMod(seed, LAYOUTS.size()));
+        boolean isOddTurn = Math.floorDiv(seed, LAYOUTS.size()) % 2 != 0;
+        return layout.hasTwoSites() && isOddTurn ? new Layout(layout.shape(), "single") : layout;
     }
 
     static Scenario generate(long seed, int episodes) {
