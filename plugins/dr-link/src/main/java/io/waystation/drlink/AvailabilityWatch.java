@@ -25,15 +25,23 @@ final class AvailabilityWatch {
             availableNs = nowNs;
             context.group().alarms().clear(KIND, options.site());
         } else if (nowNs - availableNs > LEASES_BEFORE_ALARM * options.limits().leaseNs()) {
-            String message =
-                    "No reachable site accepts writes: %s. See 'waystation dr status'. %s"
-                            .formatted(
-                                    own.obstacle(),
-                                    Advice.ifLost(
-                                            options.peerSite(), options.site(), context.name()));
+            String message = "No reachable site accepts writes: " + explain(own);
             context.group()
                     .alarms()
                     .raise(new ReplicaAlarm(KIND, options.site(), 0, message), ALARM_MS);
         }
+    }
+
+    private String explain(SiteStatus own) {
+        LinkOptions options = context.options();
+        Sighting peer = context.peer().orElse(null);
+        if (peer != null && peer.isPrimary()) {
+            return "at site %s, %s. Run 'waystation cluster check' there"
+                    .formatted(options.peerSite(), peer.status().obstacle());
+        }
+        return "%s. See 'waystation dr status'. %s"
+                .formatted(
+                        own.obstacle(),
+                        Advice.ifLost(options.peerSite(), options.site(), context.name()));
     }
 }

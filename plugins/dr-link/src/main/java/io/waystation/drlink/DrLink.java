@@ -12,7 +12,6 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteGroups;
 
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     private static final long WRITABLE_TIMEOUT_MS = 15_000;
 
     private final LinkOptions options;
-    private final SiteGroups groups;
+    private final LinkHost host;
     private final Topology topology;
     private final Bandwidth bandwidth;
     private final LinkServer server;
@@ -41,7 +40,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
      */
     public DrLink(LinkOptions options, LinkKeys keys, LinkHost host) {
         this.options = options;
-        this.groups = host.groups();
+        this.host = host;
         topology = new Topology(options, keys);
         isolation = new IsolationWatch(options, topology, host);
         bandwidth = new Bandwidth(options.limits().bytesPerSecond());
@@ -75,7 +74,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
 
     /** Follows the replicas that are added to and removed from this node. */
     private void scan() {
-        List<SiteGroup> current = groups.list();
+        List<SiteGroup> current = host.groups().list();
         for (GroupLink link : List.copyOf(links.values())) {
             if (!current.contains(link.context().group())) {
                 links.remove(link.context().name());
@@ -88,7 +87,12 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
                     name ->
                             new GroupLink(
                                     new LinkContext(
-                                            group, options, topology, bandwidth, new Workers())));
+                                            group,
+                                            options,
+                                            topology,
+                                            bandwidth,
+                                            new Workers(),
+                                            host.isDiskStalled())));
         }
     }
 

@@ -2,6 +2,7 @@ package io.waystation.drlink;
 
 import io.waystation.drlink.net.LinkKeys;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.health.DiskHealth;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SharedSettings;
@@ -55,6 +56,9 @@ public final class DrLinkComponent {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable SharedSettings shared;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable DiskHealth disk;
+
     /** The node's settings, validated by the launcher; DS turns {@code _} into {@code .}. */
     public @interface Settings {
         String node_id();
@@ -106,8 +110,14 @@ public final class DrLinkComponent {
                                 settings.node_zone(),
                                 this::replicas,
                                 () -> Optional.ofNullable(routes),
-                                () -> Optional.ofNullable(shared)));
+                                () -> Optional.ofNullable(shared),
+                                this::isDiskStalled));
         registration = context.registerService(DisasterRecovery.class, link, null);
+    }
+
+    private boolean isDiskStalled() {
+        DiskHealth current = disk;
+        return current != null && current.isStalled();
     }
 
     private List<SiteGroup> replicas() {

@@ -10,6 +10,7 @@ import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +69,6 @@ final class GroupLink implements AutoCloseable {
 
     GroupReport report() {
         SiteGroup group = context.group();
-        String problem = Objects.requireNonNull(controlProblem.get());
         SiteStatus status = group.status().orElse(null);
         return new GroupReport(
                 group.name(),
@@ -77,7 +77,18 @@ final class GroupLink implements AutoCloseable {
                 group.seed().progress(),
                 primary.lagMs(),
                 status == null ? 0 : primary.leaseLeftNs(status.epoch()),
-                problem.isEmpty() ? Objects.requireNonNull(transferProblem.get()) : problem);
+                problem(status));
+    }
+
+    private String problem(@Nullable SiteStatus status) {
+        String control = Objects.requireNonNull(controlProblem.get());
+        String problem =
+                control.isEmpty() ? Objects.requireNonNull(transferProblem.get()) : control;
+        boolean isFollowing =
+                status != null && status.isMaster() && status.role() == SiteRole.MIRROR;
+        return problem.isEmpty() && isFollowing && context.isDiskStalled().getAsBoolean()
+                ? "The disk of node " + context.options().node() + " has stalled"
+                : problem;
     }
 
     private void control() {

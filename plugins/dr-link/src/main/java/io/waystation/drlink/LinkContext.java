@@ -8,6 +8,7 @@ import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteStatus;
 
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** What the parts of one replica's link share. */
 record LinkContext(
@@ -15,7 +16,8 @@ record LinkContext(
         LinkOptions options,
         Topology topology,
         Bandwidth bandwidth,
-        Workers workers) {
+        Workers workers,
+        BooleanSupplier isDiskStalled) {
     GroupName name() {
         return group.name();
     }

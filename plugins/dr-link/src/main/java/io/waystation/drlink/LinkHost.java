@@ -5,6 +5,7 @@ import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.site.SiteGroups;
 
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -16,4 +17,5 @@ public record LinkHost(
         String zone,
         SiteGroups groups,
         Supplier<Optional<RouteRegistry>> routes,
-        Supplier<Optional<SharedSettings>> settings) {}
+        Supplier<Optional<SharedSettings>> settings,
+        BooleanSupplier isDiskStalled) {}

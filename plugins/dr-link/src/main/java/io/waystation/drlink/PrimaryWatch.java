@@ -92,10 +92,31 @@ final class PrimaryWatch {
         SiteAuthority authority = context.group().authority();
         long bytesLimit = bytesLimit(own.committed(), mirrored);
         if (lease != null) {
-            lease.renew(own.epoch(), bytesLimit, held -> grant(authority, held));
+            if (!shouldStepDown(own)) {
+                lease.renew(own.epoch(), bytesLimit, held -> grant(authority, held));
+            }
         } else if (limits.refusesWrites()) {
             grant(authority, new SiteAuthority.Permit(own.epoch().number(), 0, bytesLimit));
         }
+    }
+
+    /**
+     * A master with a stalled disk lets its lease expire if a healthy mirror can take over without
+     * loss. A new master within this site renews the lease before that.
+     */
+    private boolean shouldStepDown(SiteStatus own) {
+        return context.isDiskStalled().getAsBoolean()
+                && context.topology().failure(LinkOptions.WITNESS).isEmpty()
+                && context.peer()
+                        .filter(
+                                peer ->
+                                        peer.mirrors(own.epoch())
+                                                && peer.node().hasWitness()
+                                                && peer.group().problem().isEmpty()
+                                                && peer.status()
+                                                        .committed()
+                                                        .equals(own.committed()))
+                        .isPresent();
     }
 
     /**

@@ -54,6 +54,7 @@ final class PeriodicTasks {
     private void runPeriodicTasks() {
         participation.look();
         parts.site.update();
+        parts.site.checkProgress();
         participation.obey();
         parts.pops.tick();
         parts.disk.look();

@@ -2,6 +2,7 @@ package io.waystation.transport.health;
 
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.health.DiskHealth;
 import io.waystation.spi.health.DiskUser;
 import io.waystation.spi.transport.NodeTransport;
 
@@ -29,7 +30,7 @@ import java.util.concurrent.TimeUnit;
         immediate = true,
         configurationPid = "io.waystation.node",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class DiskWatchdogComponent implements NodeAlarmSource {
+public final class DiskWatchdogComponent implements NodeAlarmSource, DiskHealth {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatchdogComponent.class);
 
     /** The node's settings; DS turns {@code _} into {@code .}. */
@@ -96,6 +97,11 @@ public final class DiskWatchdogComponent implements NodeAlarmSource {
     @Override
     public List<ReplicaAlarm> alarms() {
         return watchdog.alarms();
+    }
+
+    @Override
+    public boolean isStalled() {
+        return !watchdog.alarms().isEmpty();
     }
 
     @Deactivate

@@ -62,6 +62,9 @@ final class LinkedSite implements AutoCloseable {
     ClusterFeatures features = ClusterFeatures.latest();
     long quarantineBytesMax = 64 << 20;
 
+    /** What the links of this site are told; the stores keep working. */
+    volatile boolean isDiskStalled;
+
     private final TwoSites sites;
     private final String strategy;
     private final MemoryNetwork network;
@@ -112,7 +115,8 @@ final class LinkedSite implements AutoCloseable {
                                 "default",
                                 replicas,
                                 () -> Optional.of(nameServer.registry()),
-                                Optional::empty)));
+                                Optional::empty,
+                                () -> isDiskStalled)));
     }
 
     void startBroker(NodeId node) {

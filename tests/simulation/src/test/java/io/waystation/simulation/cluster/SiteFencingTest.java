@@ -300,6 +300,26 @@ class SiteFencingTest {
         assertEquals(expected, sites.b.read());
     }
 
+    @Test
+    @Tag("full")
+    @Tag("dr")
+    void aStalledPrimaryKeepsItsLeaseWhileTheMirrorIsStalledToo() throws Exception {
+        sites.addWitness();
+        sites.start();
+        Map<Long, String> expected = sites.a.send("mirrored", 3);
+        sites.awaitMirrored();
+        sites.b.isDiskStalled = true;
+        sites.await("the report", () -> sites.a.state().detail().contains("b1 has stalled"));
+
+        sites.a.isDiskStalled = true;
+        sites.await("the alarm after three leases", () -> sites.a.alarms().contains("DR_LINK"));
+        assertEquals(SiteRole.PRIMARY, sites.a.status().role());
+
+        sites.b.isDiskStalled = false;
+        sites.await("the failover", () -> sites.b.status().obstacle().isEmpty());
+        assertEquals(expected, sites.b.read());
+    }
+
     private static void assertSendRefused(LinkedSite site, String reason) throws Exception {
         RemotingCommand response = site.trySend("refused");
         assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, response.code());

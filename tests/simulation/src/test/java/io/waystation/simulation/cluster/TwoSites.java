@@ -87,7 +87,12 @@ final class TwoSites implements AutoCloseable {
                                 directory.resolve("w"),
                                 limits),
                         KEYS,
-                        new LinkHost("default", List::of, Optional::empty, Optional::empty));
+                        new LinkHost(
+                                "default",
+                                List::of,
+                                Optional::empty,
+                                Optional::empty,
+                                () -> false));
         for (LinkedSite site : List.of(a, b)) {
             site.setup = new SiteSetup(site.name, "a", true, site.setup.startupWaitMs(), true);
         }

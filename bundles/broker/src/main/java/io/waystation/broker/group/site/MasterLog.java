@@ -45,6 +45,7 @@ final class MasterLog implements MasterReplica {
     private final ArrayDeque<BatchRecord> queued = new ArrayDeque<>();
     private final ArrayDeque<Long> uncommittedEnds = new ArrayDeque<>();
     private final ArrayDeque<Submission> submissions = new ArrayDeque<>();
+    private final WriteProgress progress;
     private long proposedEnd;
     private long epochId;
     private boolean isScheduled;
@@ -66,6 +67,7 @@ final class MasterLog implements MasterReplica {
         this.executor = executor;
         this.failure = failure;
         this.proposedEnd = state.point().position();
+        this.progress = new WriteProgress(environment.clock().monotonicNs());
     }
 
     Term term() {
@@ -79,6 +81,22 @@ final class MasterLog implements MasterReplica {
 
     boolean isIdle() {
         return end() <= state.point().position();
+    }
+
+    void checkProgress() {
+        String refusal = "";
+        try {
+            replica.checkWritable(term);
+        } catch (WaystationException e) {
+            refusal = String.valueOf(e.getMessage());
+        }
+        progress.report(
+                environment.clock().monotonicNs(), state.point().position(), isIdle(), refusal);
+    }
+
+    /** Returns why this master has been unable to write, or an empty string. Thread-safe. */
+    String obstacle() {
+        return progress.obstacle(environment.clock().monotonicNs());
     }
 
     /** Starts a new epoch of the lineage with the next local record. */

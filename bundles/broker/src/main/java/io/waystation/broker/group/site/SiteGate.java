@@ -90,6 +90,27 @@ public final class SiteGate {
         return Objects.requireNonNullElse(fence.writeObstacle(), PAUSED);
     }
 
+    /**
+     * Returns why this node would not accept writes as master, or an empty string. Besides the
+     * rules of the sites, this covers a primary that makes no progress. Thread-safe.
+     */
+    public String obstacle() {
+        return isStandby() ? refusal() : Objects.requireNonNullElse(fence.writeObstacle(), fault());
+    }
+
+    private String fault() {
+        MasterLog current = log;
+        return current == null || !state.epoch().isLinked() ? "" : current.obstacle();
+    }
+
+    /** Checks whether a master can write. Call it about once a second. */
+    public void checkProgress() {
+        MasterLog current = log;
+        if (current != null) {
+            current.checkProgress();
+        }
+    }
+
     /** Starts a mastership; the whole log is applied. */
     public void begin(Replica replica, Term term) {
         log = new MasterLog(replica, term, this, environment, executor, writers::fail);
@@ -165,10 +186,16 @@ public final class SiteGate {
     /** Returns the log of a master whose writers are stopped. */
     MasterLog exclusiveLog() {
         MasterLog current = log;
-        if (current == null || isWriting) {
+        if (current == null) {
+            throw new WaystationException(Category.RETRY, "This node is not master");
+        }
+        if (isWriting) {
+            String fault = fault();
             throw new WaystationException(
                     Category.RETRY,
-                    current == null ? "This node is not master" : "The group is accepting writes");
+                    fault.isEmpty()
+                            ? "The group is accepting writes"
+                            : "The group is unavailable: " + fault);
         }
         return current;
     }

@@ -1,0 +1,26 @@
+package io.waystation.simulation.accident;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Scenarios with two sites that the generator has found to fail, checked by {@link Invariants}. */
+@Tag("full")
+@Tag("dr")
+final class SiteAccidentsTest {
+    @TempDir private Path directory;
+
+    @Test
+    void mirrorReportsAStalledPrimary() throws IOException {
+        run("stalled-primary", "SITES single: send 2500, stall a1, send 2500, recover");
+    }
+
+    private void run(String name, String scenario) throws IOException {
+        try (ScenarioRunner runner = new ScenarioRunner(directory)) {
+            runner.run(name, Scenario.parse(scenario));
+        }
+    }
+}
