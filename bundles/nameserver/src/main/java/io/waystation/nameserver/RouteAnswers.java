@@ -231,6 +231,15 @@ final class RouteAnswers {
     }
 
     private WireException noRoute(String topic) {
+        if (table.allQueues(topic).isEmpty()
+                && table.groups().values().stream().noneMatch(GroupRoute::hasMaster)) {
+            return new WireException(
+                    ResponseCode.TOPIC_NOT_EXIST,
+                    "No route: no broker group has a master, so topic '"
+                            + topic
+                            + "' is not known to this name server. 'waystation cluster check'"
+                            + " shows the cause");
+        }
         String why =
                 table.allQueues(topic).isEmpty()
                         ? "is not known to this name server: not created yet, or no broker that"

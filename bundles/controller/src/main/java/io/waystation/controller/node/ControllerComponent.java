@@ -60,6 +60,7 @@ public final class ControllerComponent {
 
     private final ControllerNode node;
     private final TopologySync sync;
+    private final LeaderWatch leader;
     private final List<ServiceRegistration<?>> services;
 
     /**
@@ -95,6 +96,7 @@ public final class ControllerComponent {
                         environment,
                         BootClock.of(environment.clock()));
         sync = new TopologySync(topology, node.mastership(), peers, environment);
+        leader = new LeaderWatch(node.mastership().admin(), context, environment);
         services =
                 List.of(
                         context.registerService(
@@ -119,6 +121,7 @@ public final class ControllerComponent {
     @Deactivate
     public void close() {
         services.forEach(ServiceRegistration::unregister);
+        leader.close();
         sync.close();
         node.close();
     }

@@ -2,6 +2,7 @@ package io.waystation.launcher.cli;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
+import io.waystation.client.WaystationException;
 import io.waystation.drill.api.LocalTrust;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.ExitCode;
@@ -11,6 +12,7 @@ import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.home.Role;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
+import io.waystation.launcher.node.HealthFile;
 import io.waystation.launcher.node.NodeState;
 import io.waystation.launcher.text.ControlCharacters;
 import io.waystation.launcher.text.Terminal;
@@ -88,6 +90,22 @@ public abstract class ClusterCommand implements Callable<Integer> {
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()));
+        } catch (WaystationException e) {
+            warnOfNodeProblem(e);
+            throw e;
+        }
+    }
+
+    /** The local node may know the cause of a failure, which a client cannot see. */
+    private void warnOfNodeProblem(WaystationException failure) {
+        try {
+            String problem =
+                    nameServer == null && NodeLock.isTaken(home()) ? HealthFile.read(home()) : "";
+            if (!problem.isEmpty()) {
+                warn("this node is degraded: " + problem);
+            }
+        } catch (IOException | StartException e) {
+            failure.addSuppressed(e);
         }
     }
 

@@ -72,6 +72,15 @@ final class LostQuorumTest {
                 delete(nodes.home(node).resolve("data"));
             }
 
+            nodes.cluster().start(List.of(SURVIVOR), LIMIT);
+            Outcome status = CommandLine.run("", "status", "--home=" + nodes.home(SURVIVOR));
+            assertEquals(0, status.code());
+            assertTrue(status.out().matches("(?s).*degraded.*no controller leader.*"), status::out);
+            Outcome refused = nodes.tell(SURVIVOR, "send", TOPIC, "refused");
+            assertEquals(1, refused.code());
+            assertTrue(refused.err().contains("no controller leader"), refused::err);
+            nodes.cluster().kill(SURVIVOR);
+
             Outcome preview = recover(nodes, "--dry-run");
             assertEquals(0, preview.code(), preview::err);
             assertTrue(preview.err().contains("1 accounts"), preview::err);
