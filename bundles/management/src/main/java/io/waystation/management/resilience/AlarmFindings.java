@@ -70,6 +70,6 @@ final class AlarmFindings {
         String place = group.isEmpty() ? node : group + "@" + node;
         return (isAdvisory ? Kind.ADVISORY_ALARM : Kind.ALARM)
                 .of(group, List.of(alarm.kind(), place))
-                .withDetail(alarm.message());
+                .withDetail(Remedies.withRemedy(alarm.kind(), group, alarm.message()));
     }
 }

@@ -32,6 +32,10 @@ public record ClusterLayout(List<Member> nodes, List<String> voters, List<GroupL
      */
     public record Member(
             String id, String zone, List<String> roles, Health health, boolean isEligible) {
+        Member asHealthy() {
+            return new Member(id, zone, roles, Health.UP, isEligible);
+        }
+
         boolean isReachable() {
             return health != Health.UNREACHABLE;
         }

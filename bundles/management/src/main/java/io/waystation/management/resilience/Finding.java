@@ -33,9 +33,16 @@ public record Finding(
         NO_CONTROLLER(
                 Severity.ERROR,
                 "The controller has no leader. Start a majority of the voters. If they have lost"
-                        + " their data, run 'waystation cluster recover' on a surviving voter."),
-        NO_MASTER(Severity.ERROR, "Group {0} has no master."),
-        OUT_OF_SYNC(Severity.WARNING, "Group {0} has replicas that are not in sync: {1}."),
+                        + " their data, run ''waystation cluster recover'' on a surviving voter."),
+        NO_MASTER(
+                Severity.ERROR,
+                "Group {0} has no master. Start its nodes. If no in-sync replica can return, see"
+                        + " ''waystation broker-group elect-unclean {0} --dry-run''."),
+        OUT_OF_SYNC(
+                Severity.WARNING,
+                "Group {0} has replicas that are not in sync: {1}. They catch up while their nodes"
+                    + " run. If a node is lost, run ''waystation broker-group remove-replica {0}"
+                    + " NODE''."),
         STANDALONE(
                 Severity.WARNING,
                 "The cluster has one node. Three nodes are needed to survive the loss of one."),
@@ -72,7 +79,9 @@ public record Finding(
                 "As configured, group {0} keeps writing with fewer copies after a failure. A second"
                         + " failure can lose those messages."),
         SINGLE_ZONE(Severity.INFO, "All nodes are in one zone."),
-        MASTERS_UNBALANCED(Severity.WARNING, "Masters are concentrated on {1}."),
+        MASTERS_UNBALANCED(
+                Severity.WARNING,
+                "Masters are concentrated on {1}. Run ''waystation node balance''."),
         VIP_PORT_OVERLAP(
                 Severity.WARNING,
                 "{1}. Clients that use the VIP channel may fail. To move the port, run: waystation"

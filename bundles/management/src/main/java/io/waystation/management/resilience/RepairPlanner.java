@@ -1,6 +1,5 @@
 package io.waystation.management.resilience;
 
-import io.waystation.management.resilience.ClusterLayout.Health;
 import io.waystation.management.resilience.ClusterLayout.Member;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 import io.waystation.spi.replication.ZonePolicy;
@@ -43,17 +42,7 @@ final class RepairPlanner {
      */
     static ClusterLayout repair(ClusterLayout layout, @Nullable BelowMinimum belowMinZones) {
         RepairPlanner planner = new RepairPlanner(layout, belowMinZones);
-        List<Member> healthy =
-                layout.nodes().stream()
-                        .map(
-                                node ->
-                                        new Member(
-                                                node.id(),
-                                                node.zone(),
-                                                node.roles(),
-                                                Health.UP,
-                                                node.isEligible()))
-                        .toList();
+        List<Member> healthy = layout.nodes().stream().map(Member::asHealthy).toList();
         return new ClusterLayout(
                 healthy, planner.voters(), layout.groups().stream().map(planner::repair).toList());
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Evaluates the loss of each node and each zone of a layout. Immutable. */
 public final class ResilienceCheck {
@@ -31,8 +32,8 @@ public final class ResilienceCheck {
         List<Finding> zoneLoss = hasZones ? zoneLoss() : List.of();
         List<Finding> all = new ArrayList<>(faults());
         all.addAll(alarms);
-        all.addAll(nodeLoss);
-        all.addAll(zoneLoss);
+        all.addAll(withRemedies(nodeLoss));
+        all.addAll(withRemedies(zoneLoss));
         if (!hasZones && layout.nodes().size() > 1) {
             all.add(Kind.SINGLE_ZONE.of("", zones));
         }
@@ -53,6 +54,50 @@ public final class ResilienceCheck {
                 layout.nodes().size(),
                 zones,
                 all);
+    }
+
+    /** Suggests a repair only for an error that it removes, and that a fault does not explain. */
+    private List<Finding> withRemedies(List<Finding> losses) {
+        if (hasNoError(losses)) {
+            return losses;
+        }
+        ResilienceCheck healthy = new ResilienceCheck(withoutFaults());
+        ResilienceCheck repaired = new ResilienceCheck(RepairPlanner.repair(layout, null));
+        List<Finding> result = new ArrayList<>();
+        for (Finding loss : losses) {
+            if (loss.severity() != Finding.Severity.ERROR) {
+                result.add(loss);
+            } else if (!healthy.finds(loss)) {
+                result.add(loss.withDetail(Remedies.AFTER_FAULTS));
+            } else {
+                result.add(
+                        loss.withDetail(
+                                repaired.finds(loss) ? Remedies.BEYOND_REPAIR : Remedies.REPAIR));
+            }
+        }
+        return result;
+    }
+
+    private boolean finds(Finding loss) {
+        return Stream.concat(nodeLoss().stream(), zoneLoss().stream())
+                .anyMatch(each -> each.kind() == loss.kind() && each.group().equals(loss.group()));
+    }
+
+    private ClusterLayout withoutFaults() {
+        return new ClusterLayout(
+                layout.nodes().stream().map(ClusterLayout.Member::asHealthy).toList(),
+                layout.voters(),
+                layout.groups().stream()
+                        .map(
+                                group ->
+                                        new GroupLayout(
+                                                group.name(),
+                                                group.members(),
+                                                group.members(),
+                                                group.master(),
+                                                group.options(),
+                                                group.portConflict()))
+                        .toList());
     }
 
     /** Returns what is down or out of sync now; empty if the cluster is healthy. */

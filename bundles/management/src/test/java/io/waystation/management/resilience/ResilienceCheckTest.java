@@ -12,12 +12,17 @@ import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Layouts are written as one zone letter per node; {@code w} is a witness. */
@@ -86,15 +91,74 @@ class ResilienceCheckTest {
         Map<String, String> runtime = new HashMap<>(Map.of("waystation.node", "n1"));
         new ReplicaAlarm("REPLICA_DAMAGED", "n1", 0, "Own damage.").addTo(runtime);
         new ReplicaAlarm("REPLICA_DAMAGED", "n2", 0, "Repaired.").addTo(runtime);
+        String remedy =
+                " Check the disk. A healthy replica rebuilds this one; without one, restore a"
+                        + " backup.";
 
         assertEquals(
                 Set.of(
-                        "ERROR Active alarm: REPLICA_DAMAGED, g1@n1. Own damage.",
-                        "WARNING Active alarm: REPLICA_DAMAGED, g1@n1. Repaired."),
+                        "ERROR Active alarm: REPLICA_DAMAGED, g1@n1. Own damage." + remedy,
+                        "WARNING Active alarm: REPLICA_DAMAGED, g1@n1. Repaired." + remedy),
                 AlarmFindings.of(Map.of(), Map.of("g1", List.of(new ReplicaFacts("", runtime))))
                         .stream()
                         .map(finding -> finding.severity() + " " + finding.message())
                         .collect(Collectors.toSet()));
+    }
+
+    @Test
+    void aRepairIsSuggestedOnlyWhereItHelps() {
+        assertErrorsEndWith(Remedies.REPAIR, layout("aaa", "1", "1", "minInSync", "1"));
+        assertErrorsEndWith(
+                Remedies.BEYOND_REPAIR, layout("aaa", "123", "123", "strategy", "async"));
+        ClusterLayout intact = layout("aaa", "123", "123", "minInSync", "2");
+        GroupLayout lagging =
+                new GroupLayout(
+                        "g1",
+                        ids("123"),
+                        ids("12"),
+                        "n1",
+                        intact.groups().getFirst().options(),
+                        "");
+        assertErrorsEndWith(
+                Remedies.AFTER_FAULTS,
+                new ClusterLayout(intact.nodes(), intact.voters(), List.of(lagging)));
+        assertTrue(
+                Finding.Kind.NO_MASTER
+                        .of("g1", List.of())
+                        .message()
+                        .contains("'waystation broker-group elect-unclean g1 --dry-run'"));
+    }
+
+    private static void assertErrorsEndWith(String remedy, ClusterLayout layout) {
+        assertFalse(report(layout).passed());
+        report(layout).findings().stream()
+                .filter(finding -> finding.severity() == Finding.Severity.ERROR)
+                .forEach(error -> assertTrue(error.message().endsWith(remedy), error::message));
+    }
+
+    @Test
+    void eachAlarmOfTheRunbookNamesTheRemedyOfItsRow() throws IOException {
+        Pattern alarm = Pattern.compile("`([A-Z_]+)`");
+        Pattern command = Pattern.compile("waystation [a-z-]+ [a-z-]+");
+        int checked = 0;
+        for (String line : Files.readAllLines(Path.of("../../docs/recovery.md"))) {
+            if (line.startsWith("## ")) {
+                break;
+            }
+            String[] cells = line.startsWith("| ") ? line.split("\\|", -1) : new String[] {"", ""};
+            for (MatchResult kind : alarm.matcher(cells[1]).results().toList()) {
+                List<ReplicaAlarm> raised =
+                        List.of(new ReplicaAlarm(kind.group(1), "", 0, "Text."));
+                String message =
+                        AlarmFindings.of(Map.of("n1", raised), Map.of()).getFirst().message();
+                assertFalse(message.endsWith("Text.") || message.contains("alarms.md"), message);
+                command.matcher(cells[2])
+                        .results()
+                        .forEach(name -> assertTrue(message.contains(name.group()), message));
+                checked++;
+            }
+        }
+        assertTrue(checked > 10, "the table was not found");
     }
 
     private static String severityOfNodeAlarm(String kind) {

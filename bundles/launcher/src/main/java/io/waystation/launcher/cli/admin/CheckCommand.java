@@ -28,9 +28,7 @@ final class CheckCommand extends ConsoleCommand {
             describe(report, out());
         }
         if (!report.path("passed").asBoolean()) {
-            throw new StartException(
-                    "The check failed. 'waystation cluster repair --dry-run' shows what can be"
-                            + " repaired.");
+            throw new StartException("The check failed. Each finding names its remedy.");
         }
     }
 

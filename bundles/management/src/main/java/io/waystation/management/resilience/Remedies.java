@@ -1,0 +1,62 @@
+package io.waystation.management.resilience;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The remedies that the check appends to findings. They follow the table in recovery.md. */
+final class Remedies {
+    static final String REPAIR = "Run 'waystation cluster repair'.";
+    static final String AFTER_FAULTS = "This clears when all nodes run and are in sync.";
+    static final String BEYOND_REPAIR =
+            "No repair is possible with the present nodes and strategies: add nodes or zones, or"
+                    + " change the group's strategy.";
+
+    private static final Pattern COMMAND = Pattern.compile("'(waystation [a-z-]+ [a-z-]+)");
+
+    private Remedies() {}
+
+    /**
+     * Returns an alarm's message with its remedy, unless the message already names that command.
+     *
+     * @param group empty for an alarm of a node
+     */
+    static String withRemedy(String kind, String group, String message) {
+        String remedy = ofAlarm(kind, group.isEmpty() ? "GROUP" : group);
+        Matcher command = COMMAND.matcher(remedy);
+        if (command.find() && message.contains(command.group(1))) {
+            return message;
+        }
+        return message + (message.endsWith(".") ? " " : ". ") + remedy;
+    }
+
+    private static String ofAlarm(String kind, String group) {
+        return switch (kind) {
+            case "FOREIGN_CLUSTER" ->
+                    "Correct cluster.nodes, or stop the node with the wrong cluster id and run"
+                            + " 'waystation node reset' there.";
+            case "NODE_REJOINING" ->
+                    "Start its peers. If they are gone for good, stop the node and run 'waystation"
+                            + " node reset --new-cluster'.";
+            case "QUARANTINE", "REPLICA_AHEAD", "VOTER_SUPERSEDED" ->
+                    "Recover quarantined messages with 'waystation quarantine republish ID'.";
+            case "QUARANTINE_FULL" ->
+                    "Republish or export an entry, then run 'waystation quarantine remove ID'.";
+            case "DR_NO_PRIMARY" ->
+                    "If the primary site is lost, run 'waystation dr failover --to SITE'.";
+            case "DR_LINK", "DR_LAG", "DR_FAILOVER", "DR_SETTINGS" -> "See 'waystation dr status'.";
+            case "ELECTED_WITHOUT_REPLICA" ->
+                    "If that node is lost, run 'waystation broker-group remove-replica %s NODE'."
+                            .formatted(group);
+            case "REPLICA_DAMAGED", "REPLICA_DIVERGED" ->
+                    "Check the disk. A healthy replica rebuilds this one; without one, restore a"
+                            + " backup.";
+            case "VOTER_DAMAGED", "VOTER_REBUILT" ->
+                    "Check the disk. The other voters rebuild this one.";
+            case "CLIENT_USERS_MISSING" -> "See \"Lost users\" in docs/security.md.";
+            case "DISK_STALLED" -> "Check the disk.";
+            case "DUPLICATE_NODE" -> "To add a node, use 'waystation node invite', not a copy.";
+            case "CLOCK_SKEW" -> "Synchronize the clocks.";
+            default -> "See docs/alarms.md.";
+        };
+    }
+}
