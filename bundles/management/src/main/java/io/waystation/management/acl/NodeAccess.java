@@ -195,7 +195,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
      *
      * @throws ManagementException FAILED while no voter leads, and when it cannot be written
      */
-    synchronized void refresh() {
+    public synchronized void refresh() {
         if (isRestoring(data)) {
             return;
         }

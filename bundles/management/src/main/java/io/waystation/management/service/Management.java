@@ -153,6 +153,13 @@ public final class Management {
         gate = new ActionGuard(shared.audit(), accounts, sessions, clock);
         access.clientAudit().attach(shared.audit());
         access.follow(shared.keyValues());
+        SecurityBroadcast broadcast = new SecurityBroadcast(transport, nodeCalls);
+        broadcast.serve(
+                () -> {
+                    access.refresh();
+                    shared.keyValues().refresh();
+                });
+        shared.keyValues().onClusterChange(broadcast::announce);
         cluster =
                 new Cluster(
                         () -> nameServers(settings, topology.current(), context),

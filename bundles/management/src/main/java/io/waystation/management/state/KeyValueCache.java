@@ -17,8 +17,10 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -46,6 +48,7 @@ public final class KeyValueCache {
     private final SecureRandom random = new SecureRandom();
     private final AtomicLong readings = new AtomicLong();
     private volatile KeyValues now;
+    private volatile Consumer<Set<String>> onClusterChange = _ -> {};
     private long kept;
 
     /** What the controller has. Waits for its answers, which are FAILED while no voter leads. */
@@ -65,6 +68,11 @@ public final class KeyValueCache {
         this.original = original;
         file = new KeyValueFile(database.folder().resolve("key-values"));
         now = load();
+    }
+
+    /** Sets what {@link #change} calls with the changed keys before it returns, in a cluster. */
+    public void onClusterChange(Consumer<Set<String>> listener) {
+        onClusterChange = listener;
     }
 
     public KeyValues now() {
@@ -107,6 +115,11 @@ public final class KeyValueCache {
      * @throws ManagementException FAILED while no voter leads
      */
     public void change(Function<KeyValues, Map<String, String>> work) {
+        change(work, onClusterChange);
+    }
+
+    private void change(
+            Function<KeyValues, Map<String, String>> work, Consumer<Set<String>> listener) {
         for (int i = 0; i < TRIES_MAX; i++) {
             refresh();
             KeyValues seen = now;
@@ -120,6 +133,7 @@ public final class KeyValueCache {
                 }
             } else if (original.get().change(seen.revision(), changes)) {
                 refresh();
+                listener.accept(changes.keySet());
                 return;
             }
         }
@@ -129,7 +143,7 @@ public final class KeyValueCache {
     /** The same; while no voter leads it is so on this node alone, until one does again. */
     public void changeAtLeastHere(Function<KeyValues, Map<String, String>> work) {
         try {
-            change(work);
+            change(work, _ -> {});
         } catch (ManagementException e) {
             if (e.reason() != Reason.FAILED) {
                 throw e;

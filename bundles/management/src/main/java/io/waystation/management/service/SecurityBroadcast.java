@@ -1,0 +1,73 @@
+package io.waystation.management.service;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * Makes all connected nodes apply and fsync a change of accounts, tokens or client users before it
+ * is confirmed. A node that misses the call polls the controller later. Thread-safe.
+ */
+record SecurityBroadcast(NodeTransport transport, NodeCalls calls) {
+    private static final Logger LOG = LoggerFactory.getLogger(SecurityBroadcast.class);
+    private static final List<String> KEY_PREFIXES =
+            List.of("account.", "token.", "client-user.", "access-control");
+
+    /** It carries no values: the receiver only reads from the controller sooner than it would. */
+    private static final NodeCall<Refresh, Refresh> REFRESH =
+            new NodeCall<>("security.refresh", Refresh.class, Refresh.class, Duration.ofSeconds(5))
+                    .readOnly();
+
+    /** The request and its response. */
+    public record Refresh(String sender) {}
+
+    /** Sets how this node updates its copies from the controller. */
+    void serve(Runnable refresh) {
+        calls.serve(
+                REFRESH,
+                request -> {
+                    refresh.run();
+                    return request;
+                });
+    }
+
+    /**
+     * Waits for the other nodes, up to the call's timeout, if any of the keys concerns security.
+     */
+    void announce(Set<String> changedKeys) {
+        if (changedKeys.stream()
+                .noneMatch(key -> KEY_PREFIXES.stream().anyMatch(key::startsWith))) {
+            return;
+        }
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            transport.nodes().stream()
+                    .filter(node -> !node.equals(transport.self()))
+                    .filter(node -> calls.isReachable(node.value()))
+                    .forEach(node -> threads.execute(() -> call(node)));
+        }
+    }
+
+    private void call(NodeId node) {
+        try {
+            Refresh unused =
+                    calls.call(node.value(), REFRESH, new Refresh(transport.self().value()));
+        } catch (ManagementException e) {
+            LOG.warn(
+                    "Node {} did not confirm a change of users or tokens, and applies it at its"
+                            + " next poll: {}",
+                    node,
+                    e.getMessage());
+        }
+    }
+}
