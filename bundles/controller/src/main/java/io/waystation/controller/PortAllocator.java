@@ -18,7 +18,9 @@ import java.util.Optional;
  * advertised host share their ports. Stateless.
  */
 public final class PortAllocator {
-    private static final int VIP_DISTANCE = 2;
+    /** How far the VIP port is below a group's port. */
+    public static final int VIP_DISTANCE = 2;
+
     private static final int STEP = 10;
     private static final int PORT_MIN = 1_024;
     private static final int PORT_MAX = 65_535;
@@ -32,7 +34,12 @@ public final class PortAllocator {
      * @throws WaystationException ({@code ERROR}) if there is none
      */
     public static int allocate(Topology topology, GroupName group) {
-        for (int offset = STEP; offset <= OFFSET_MAX; offset += STEP) {
+        return allocateAbove(topology, group, 0);
+    }
+
+    /** Returns the next free offset above one that {@link #allocate} has returned. */
+    public static int allocateAbove(Topology topology, GroupName group, int previous) {
+        for (int offset = previous + STEP; offset <= OFFSET_MAX; offset += STEP) {
             if (conflict(topology, group, offset).isEmpty()) {
                 return offset;
             }

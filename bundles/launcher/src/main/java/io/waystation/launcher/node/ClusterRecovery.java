@@ -1,7 +1,5 @@
 package io.waystation.launcher.node;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Installation;
@@ -19,10 +17,8 @@ import java.net.URLClassLoader;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -56,7 +52,8 @@ public record ClusterRecovery(Home home, Settings settings) {
             if (!isDryRun) {
                 DurableFiles.replace(marker(home), "");
                 plan = recovery.recover(request);
-                audit(request, plan);
+                OfflineAudit.append(
+                        home, "RECOVER_CLUSTER", request.self().value(), "lost=" + plan.lost());
                 DurableFiles.delete(marker(home));
             }
             return plan;
@@ -102,34 +99,5 @@ public record ClusterRecovery(Home home, Settings settings) {
         } catch (ReflectiveOperationException e) {
             throw new StartException("The installation lacks the controller's bundle: " + e, e);
         }
-    }
-
-    /** Appends to the spool that the node moves to its audit log at the next start. */
-    private void audit(QuorumRecovery.Request request, QuorumRecovery.Plan plan)
-            throws IOException {
-        Map<String, Object> entry =
-                Map.of(
-                        "atMs",
-                        request.timeMs(),
-                        "who",
-                        "os:" + System.getProperty("user.name"),
-                        "from",
-                        "command line",
-                        "action",
-                        "RECOVER_CLUSTER",
-                        "target",
-                        request.self().value(),
-                        "before",
-                        "",
-                        "after",
-                        "lost=" + plan.lost(),
-                        "result",
-                        "done");
-        Files.writeString(
-                home.data().resolve("client-audit.jsonl"),
-                "\n" + new ObjectMapper().writeValueAsString(entry),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND,
-                StandardOpenOption.DSYNC);
     }
 }

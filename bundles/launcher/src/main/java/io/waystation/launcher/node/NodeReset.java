@@ -30,7 +30,8 @@ public record NodeReset(Home home) {
     private static final Pattern UNAFFECTED =
             Pattern.compile(
                     "groups|container|node\\..*|emergency-reserve|lost\\+found|reset-[0-9]+|"
-                            + String.join("|", REJOINING, NEW_NODE, CLUSTER_STATE));
+                            + String.join(
+                                    "|", REJOINING, NEW_NODE, CLUSTER_STATE, OfflineAudit.SPOOL));
     private static final Pattern QUARANTINED =
             Pattern.compile(".*\\.(removed|left|damaged|rebuilt|reseeded)(-[0-9]+)?");
 
@@ -64,9 +65,10 @@ public record NodeReset(Home home) {
     /**
      * Carries out the reset.
      *
+     * @param node the node's name, for the audit log
      * @param isNewCluster whether the node may create a cluster, instead of waiting for one
      */
-    public void run(boolean isNewCluster) throws IOException {
+    public void run(String node, boolean isNewCluster) throws IOException {
         String note =
                 "waystation node reset, by %s at %s\n"
                         .formatted(System.getProperty("user.name"), Instant.now());
@@ -77,6 +79,7 @@ public record NodeReset(Home home) {
             Folders.make(move.target().resolve("..").normalize());
             DurableFiles.move(move.source(), move.target());
         }
+        OfflineAudit.append(home, "RESET_NODE", node, "newCluster=" + isNewCluster);
         Files.createDirectories(home.log());
         Files.writeString(
                 home.log().resolve("reset.log"),

@@ -13,8 +13,10 @@ import java.util.List;
  *
  * @param members nodes that have one afterwards, the preferred master first
  * @param obstacle why it cannot be, for people; empty: it can
+ * @param warning a risk of a change that is possible; empty if there is none
  */
-public record ReplicaChange(String group, String node, List<String> members, String obstacle) {
+public record ReplicaChange(
+        String group, String node, List<String> members, String obstacle, String warning) {
 
     /** Strategy whose promise needs a number of replicas in sync. */
     private static final String SYNC = "sync";
@@ -30,7 +32,7 @@ public record ReplicaChange(String group, String node, List<String> members, Str
         if (obstacle.isEmpty() && group.members().contains(node)) {
             obstacle = "%s already has a replica of %s".formatted(node, group.name());
         }
-        return new ReplicaChange(group.name(), node, members, obstacle);
+        return new ReplicaChange(group.name(), node, members, obstacle, "");
     }
 
     public static ReplicaChange removing(BrokerGroup group, String node) {
@@ -40,7 +42,26 @@ public record ReplicaChange(String group, String node, List<String> members, Str
         if (obstacle.isEmpty()) {
             obstacle = obstacleOfRemoval(group, node);
         }
-        return new ReplicaChange(group.name(), node, members, obstacle);
+        return new ReplicaChange(
+                group.name(),
+                node,
+                members,
+                obstacle,
+                obstacle.isEmpty() ? warningOfRemoval(group, node) : "");
+    }
+
+    private static String warningOfRemoval(BrokerGroup group, String node) {
+        long left = group.inSync().stream().filter(each -> !each.equals(node)).count();
+        int needed =
+                switch (group.strategy()) {
+                    case SYNC -> Math.max(1, group.minInSync());
+                    case "raft" -> (group.members().size() - 1) / 2 + 1;
+                    default -> 1;
+                };
+        return left > needed
+                ? ""
+                : "Afterwards %s has no redundancy: the loss of one more replica can stop writes or lose messages. Add one with 'waystation broker-group add-replica %s'."
+                        .formatted(group.name(), group.name());
     }
 
     private static String obstacle(BrokerGroup group) {

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 record GroupPlacement(TopologyAccess access, ControllerState state) {
     private static final int DEFAULT_REPLICAS = 3;
     private static final int DEFAULT_MIN_IN_SYNC = 2;
+    private static final int PORT_ATTEMPTS_MAX = 20;
 
     PlannedChange create(String name, List<String> nodes, String strategyName, int port) {
         GroupName group = TopologyAccess.validated(() -> new GroupName(name));
@@ -87,8 +88,44 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
 
     private int offset(GroupName group, List<NodeId> members, int port) {
         return port == 0 || members.isEmpty()
-                ? TopologyAccess.validated(() -> PortAllocator.allocate(state.topology(), group))
+                ? TopologyAccess.validated(() -> freeOffset(group, members))
                 : port - info(members.getFirst()).brokerPort(0);
+    }
+
+    /** The topology lacks the ports of other programs, such as another site on the same host. */
+    private int freeOffset(GroupName group, List<NodeId> members) {
+        int first = PortAllocator.allocate(state.topology(), group);
+        if (!access.unreachable(members).isEmpty()) {
+            return first;
+        }
+        GroupDefinition current = state.topology().groups().get(group);
+        int offset = first;
+        for (int i = 0; i < PORT_ATTEMPTS_MAX; i++) {
+            if ((current != null && current.portOffset() == offset) || canListen(members, offset)) {
+                return offset;
+            }
+            offset = PortAllocator.allocateAbove(state.topology(), group, offset);
+        }
+        return first;
+    }
+
+    private boolean canListen(List<NodeId> members, int offset) {
+        for (NodeId node : members) {
+            if (info(node).brokerPort(0) == 0) {
+                continue;
+            }
+            int port = info(node).brokerPort(offset);
+            for (int needed : List.of(port, port - PortAllocator.VIP_DISTANCE)) {
+                NodeAgent.Probe probe = new NodeAgent.Probe(needed, "");
+                if (!access.calls()
+                        .call(node.value(), NodeAgent.PROBE, probe)
+                        .problems()
+                        .isEmpty()) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private List<Step> listeners(GroupDefinition group) {

@@ -220,9 +220,15 @@ final class BrokerGroupTest {
                 GroupReader.decided(
                         record(Set.of(N1, N2, N3)),
                         List.of(said("n1", "master", 900), said("n2", "slave", 700)));
+        ReplicaChange change = ReplicaChange.removing(all, "n1");
         assertEquals(
-                new ReplicaChange("g1", "n1", List.of("n2", "n3"), ""),
-                ReplicaChange.removing(all, "n1"));
+                new ReplicaChange("g1", "n1", List.of("n2", "n3"), "", change.warning()), change);
+        assertTrue(change.warning().contains("g1 has no redundancy"), change::warning);
+        BrokerGroup tolerant =
+                GroupReader.decided(
+                        record(Set.of(N1, N2, N3), Map.of("minInSync", "1")),
+                        List.of(said("n1", "master", 900), said("n2", "slave", 700)));
+        assertEquals("", ReplicaChange.removing(tolerant, "n1").warning());
         assertEquals("", ReplicaChange.removing(group(), "n3").obstacle());
         assertEquals(
                 "1 replicas of g1 would be in sync, but writes require minInSync=2",
@@ -240,7 +246,7 @@ final class BrokerGroupTest {
     @Test
     void aReplicaIsAddedWhereThereIsNone() {
         assertEquals(
-                new ReplicaChange("g1", "n4", List.of("n1", "n2", "n3", "n4"), ""),
+                new ReplicaChange("g1", "n4", List.of("n1", "n2", "n3", "n4"), "", ""),
                 ReplicaChange.adding(group(), "n4"));
         assertEquals(
                 "n2 already has a replica of g1", ReplicaChange.adding(group(), "n2").obstacle());

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
 import io.waystation.system.client.Producer;
@@ -71,9 +70,7 @@ final class LinkedSiteRecoveryTest {
             sites.cluster("kill a1");
             sites.await("b1", "b", "disconnected");
             send(nameServers[1], "g1");
-            // The VIP channel is two ports below the group's.
-            int port = FreePorts.row(3) + 2;
-            sites.json("b1", "broker-group create g2 --members b1 --port " + port);
+            sites.json("b1", "broker-group create g2 --members b1");
             eventually().until(() -> sites.run("b1", "broker-group spread-topics g2").code() == 0);
             send(nameServers[1], "g2");
             sites.cluster("kill b1");

@@ -234,9 +234,17 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
     }
 
     private String preview(String key, ReplicaChange change) {
+        String warning =
+                change.warning().isEmpty()
+                        ? ""
+                        : " " + getTranslation("brokerGroups.noRedundancy", change.group());
         return change.isPossible()
                 ? getTranslation(
-                        key, change.group(), change.node(), String.join(", ", change.members()))
+                                key,
+                                change.group(),
+                                change.node(),
+                                String.join(", ", change.members()))
+                        + warning
                 : ErrorMessages.translate(change.obstacle());
     }
 

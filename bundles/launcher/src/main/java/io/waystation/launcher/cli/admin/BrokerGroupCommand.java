@@ -253,7 +253,12 @@ public final class BrokerGroupCommand extends CommandGroup {
             String path = PATH + "/" + ApiClient.encoded(group) + "/" + what;
             if (isDryRun) {
                 String query = "?" + parameter + "=" + ApiClient.encoded(node);
-                printOne(client.get(path + query), columns);
+                JsonNode preview = client.get(path + query);
+                printOne(preview, columns);
+                if (!preview.path("warning").asText().isEmpty()) {
+                    err().println("Warning: " + preview.path("warning").asText());
+                    err().flush();
+                }
             } else {
                 printOne(client.post(path, Map.of(parameter, node)), COLUMNS);
             }

@@ -47,10 +47,9 @@ final class ResetCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Home home = GlobalOptions.of(spec).home().requireAccess();
+        Settings settings = Settings.load(home.settings(), Map.of());
         if (!Files.isDirectory(home.data())
-                || ((String[]) Settings.load(home.settings(), Map.of()).value("cluster.nodes"))
-                                .length
-                        == 0) {
+                || ((String[]) settings.value("cluster.nodes")).length == 0) {
             throw new StartException(home.root() + " is not the home of a cluster node");
         }
         try (NodeLock _ = NodeLock.take(home).orElseThrow(() -> Node.alreadyRunning(home))) {
@@ -68,7 +67,7 @@ final class ResetCommand implements Callable<Integer> {
             if (!isConfirmed) {
                 throw new StartException("Nothing was changed. Add --yes to reset this node.");
             }
-            reset.run(isNewCluster);
+            reset.run(settings.text("node.id"), isNewCluster);
         }
         print(
                 isNewCluster
