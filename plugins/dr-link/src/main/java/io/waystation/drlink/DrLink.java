@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The link on one node; runs from construction until it is closed. Thread-safe. */
 public final class DrLink implements DisasterRecovery, AutoCloseable {
     private static final long SCAN_INTERVAL_MS = 200;
+    private static final long FOLLOWED_INTERVAL_MS = 1_000;
     private static final long SETTINGS_INTERVAL_MS = 2_000;
     private static final long WRITABLE_TIMEOUT_MS = 15_000;
 
@@ -65,6 +66,12 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
             scanner.repeat("dr-groups", SCAN_INTERVAL_MS, this::scan);
             topology.start(pollers);
             scanner.repeat("dr-isolation", SCAN_INTERVAL_MS, isolation::step);
+            if (options.witness() == null) {
+                scanner.repeat(
+                        "dr-followed",
+                        FOLLOWED_INTERVAL_MS,
+                        new FollowedEpochs(options, topology)::record);
+            }
             pollers.repeat(
                     "dr-settings",
                     SETTINGS_INTERVAL_MS,

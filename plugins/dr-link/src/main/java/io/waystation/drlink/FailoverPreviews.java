@@ -28,6 +28,11 @@ record FailoverPreviews(LinkOptions options, Topology topology) {
                                 lost < 0
                                         ? "an unknown number of messages"
                                         : lost + " messages at the last contact");
+        if (options.witness() == null) {
+            detail +=
+                    " Make sure that site %s is down: without a witness, both sites accept writes while it runs behind a cut link, also for groups that are created meanwhile."
+                            .formatted(other);
+        }
         return new DisasterRecovery.FailoverPreview(group, site, position, lost, detail);
     }
 

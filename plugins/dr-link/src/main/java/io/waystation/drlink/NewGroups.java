@@ -74,7 +74,11 @@ final class NewGroups {
     private boolean isOtherSiteDeclaredLost() {
         List<SiteEpoch> own = epochsAt(context.options().site());
         return own.stream().allMatch(epoch -> epoch.forkPosition() < epoch.position())
-                && Collections.disjoint(own, epochsAt(context.options().peerSite()));
+                && Collections.disjoint(own, epochsAt(context.options().peerSite()))
+                && own.stream()
+                        .noneMatch(
+                                new FollowedEpochs(context.options(), context.topology())
+                                        ::contains);
     }
 
     private List<SiteEpoch> epochsAt(String site) {

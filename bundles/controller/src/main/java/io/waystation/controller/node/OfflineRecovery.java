@@ -165,7 +165,10 @@ public final class OfflineRecovery implements QuorumRecovery {
                                 count(state, "token."),
                                 state.keyValues().values().getOrDefault("access-control", "off")),
                 "May be lost: changes to these that the lost voters made while this node was"
-                        + " stopped or disconnected");
+                        + " stopped or disconnected",
+                "Risk: if a majority of the old voters runs and cannot reach this node, it serves"
+                        + " clients as a second cluster. When they meet, its messages move to the"
+                        + " quarantine and its changes to users and configuration are discarded");
     }
 
     private static long count(ControllerState state, String prefix) {

@@ -20,10 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The last remaining site becomes writable, whatever role it had. */
 class SiteTakeoverTest {
@@ -195,17 +197,89 @@ class SiteTakeoverTest {
             sites.start();
             sites.a.link().switchover(GROUP, "b");
             sites.cut("a", "b");
-            long endNs = System.nanoTime() + 3 * TwoSites.LEASE_NS;
 
-            SiteGroup added = sites.b.addGroup(ADDED);
-
-            sites.await(
-                    "three leases without a write",
-                    () -> {
-                        assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, send(added));
-                        return System.nanoTime() - endNs > 0;
-                    });
+            assertStaysReadOnly(sites, sites.b.addGroup(ADDED));
         }
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("dr")
+    void aRestartedSiteRemembersThatTheOtherHasReturned() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
+            sites.start();
+            sites.a.stop();
+            sites.b.link().failover(GROUP, "b");
+            sites.a.start();
+            sites.awaitMirrored();
+            sites.await("the record at b", () -> hasFollowedEpoch(directory.resolve("b1-votes")));
+            sites.b.stop();
+            sites.cut("a", "b");
+            sites.b.setup = new SiteSetup("b", "a", true, 0, false);
+            sites.b.start();
+
+            assertStaysReadOnly(sites, sites.b.addGroup(ADDED));
+        }
+    }
+
+    /** An operator has failed over although the primary still runs, behind a cut link. */
+    @Test
+    @Tag("full")
+    @Tag("dr")
+    void aGroupThatBothSitesCreatedAndWroteKeepsBothLogs() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
+            sites.a.setup = new SiteSetup("a", "a", true, 0, false);
+            sites.start();
+            sites.cut("a", "b");
+            String preview = sites.b.link().previewFailover(GROUP, "b").detail();
+            sites.b.link().failover(GROUP, "b");
+            SiteGroup atA = sites.a.addGroup(ADDED);
+            SiteGroup atB = sites.b.addGroup(ADDED);
+            sites.await("a send at a", () -> send(atA) == ResponseCode.SUCCESS);
+            sites.await("a send at b", () -> send(atB) == ResponseCode.SUCCESS);
+
+            sites.heal();
+
+            sites.await("the alarm", () -> hasLinkAlarm(atB));
+            assertEquals("blocked", sites.b.link().status().getLast().state());
+            assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, send(atA));
+            sites.b.link().reseed(ADDED, "a");
+            sites.await("the mirror", () -> isMirrored(atB, atA));
+            assertTrue(
+                    sites.a.retained(sites.a.master()).toString().contains("g2.reseeded-1"),
+                    "the log of site a is in its quarantine");
+            assertTrue(preview.contains("both sites accept writes"), preview);
+        }
+    }
+
+    private static boolean hasFollowedEpoch(Path votes) throws IOException {
+        if (Files.notExists(votes)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(votes)) {
+            return files.anyMatch(
+                    file -> file.getFileName().toString().matches("followed[-0-9a-f]+"));
+        }
+    }
+
+    private static boolean hasLinkAlarm(SiteGroup replica) throws Exception {
+        try (RawClient client = new RawClient(replica.status().orElseThrow().address())) {
+            return client.alarms().stream()
+                    .anyMatch(
+                            alarm ->
+                                    alarm.kind().equals("DR_LINK")
+                                            && alarm.message().contains("dr reseed"));
+        }
+    }
+
+    private static void assertStaysReadOnly(TwoSites sites, SiteGroup replica) {
+        long endNs = System.nanoTime() + 3 * TwoSites.LEASE_NS;
+        sites.await(
+                "three leases without a write",
+                () -> {
+                    assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, send(replica));
+                    return System.nanoTime() - endNs > 0;
+                });
     }
 
     @Test

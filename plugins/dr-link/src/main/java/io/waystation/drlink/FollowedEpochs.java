@@ -1,0 +1,53 @@
+package io.waystation.drlink;
+
+import io.waystation.spi.GroupName;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.site.SiteEpoch;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Remembers across restarts that the other site has returned after a failover, so that a cut link
+ * is not mistaken for its loss. Each such epoch has an empty file. Used without a witness only.
+ * Thread-safe if one thread records.
+ */
+record FollowedEpochs(LinkOptions options, Topology topology) {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowedEpochs.class);
+
+    /** Records each epoch that began with a failover to this site and that the other site is in. */
+    void record() {
+        for (GroupName group : topology.groups()) {
+            topology.lastKnown(options.peerSite(), group)
+                    .map(peer -> peer.status().epoch())
+                    .filter(epoch -> epoch.primary().equals(options.site()))
+                    .filter(epoch -> epoch.forkPosition() < epoch.position() && !contains(epoch))
+                    .ifPresent(this::write);
+        }
+    }
+
+    boolean contains(SiteEpoch epoch) {
+        return Files.exists(file(epoch));
+    }
+
+    private void write(SiteEpoch epoch) {
+        try {
+            Files.createDirectories(options.votes());
+            DurableFiles.fsync(options.votes().resolve(".."));
+            DurableFiles.replace(file(epoch), "");
+        } catch (IOException e) {
+            LOG.warn("Failed to write {}; will retry: {}", file(epoch), e.toString());
+        }
+    }
+
+    private Path file(SiteEpoch epoch) {
+        return options.votes()
+                .resolve(
+                        "followed-%x-%x-%x"
+                                .formatted(epoch.logId(), epoch.number(), epoch.position()));
+    }
+}
