@@ -24,6 +24,8 @@ import io.waystation.transport.TransportComponent;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -33,11 +35,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A node with its home. One thread starts and stops it; any thread may call its API. */
@@ -246,6 +250,18 @@ public final class EmbeddedNode {
         if (stopping != null) {
             stopping.close();
         }
+    }
+
+    /** Returns the problems that the running node's components have registered for its status. */
+    public String problems() throws InvalidSyntaxException {
+        ServiceReference<?>[] found =
+                Objects.requireNonNull(runtime)
+                        .context()
+                        .getAllServiceReferences(null, "(waystation.problem=*)");
+        return Stream.ofNullable(found)
+                .flatMap(Stream::of)
+                .map(service -> String.valueOf(service.getProperty("waystation.problem")))
+                .collect(Collectors.joining("; "));
     }
 
     /** Takes effect at the next start. */

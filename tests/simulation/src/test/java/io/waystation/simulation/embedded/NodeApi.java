@@ -35,6 +35,18 @@ public final class NodeApi {
                         .asText();
     }
 
+    private NodeApi(NodeApi local, JsonNode session) {
+        api = local.api;
+        token = session.path("token").asText();
+    }
+
+    /** Creates the first administrator, and returns its session. */
+    public NodeApi setUp(String code) {
+        Map<String, String> body =
+                Map.of("code", code, "name", "admin", "password", "password-of-admin");
+        return new NodeApi(this, post("/set-up", body));
+    }
+
     public JsonNode get(String path) {
         return get(path, Map.of());
     }
