@@ -34,4 +34,16 @@ final class RunbookTest {
         }
         assertEquals(List.of(), untested);
     }
+
+    /** A command or option in the last column would escape the test above. */
+    @Test
+    void theDetailsNameNoFurtherCommand() throws IOException {
+        try (Stream<String> lines = Files.lines(Locations.root().resolve("docs/recovery.md"))) {
+            assertEquals(
+                    List.of(),
+                    lines.takeWhile(line -> !line.startsWith("## "))
+                            .filter(line -> line.matches(".*`(--|waystation )[^|]*\\|"))
+                            .toList());
+        }
+    }
 }

@@ -64,6 +64,24 @@ final class NodeIdentityTest {
         allNodesMove();
         copyOfANodeIsRefused();
         masterWithAWrongClockKeepsItsTimers();
+        emptyNodeWithoutPeersStartsANewCluster();
+    }
+
+    private void emptyNodeWithoutPeersStartsANewCluster() throws Exception {
+        cluster.kill(List.of("n2", "n3"));
+        Files.move(cluster.home("n1").resolve("data"), cluster.home("n1").resolve("lost-too"));
+        cluster.start("n1");
+        cluster.awaitReady("n1");
+        await("an alarm", () -> cluster.check("n1").contains("NODE_REJOINING"));
+        cluster.kill(List.of("n1"));
+
+        cluster.run("n1", Runbook.command("NODE_REJOINING"));
+
+        cluster.start("n1");
+        cluster.awaitReady("n1");
+        cluster.awaitSuccess("n1", "topic", "create", TOPIC);
+        cluster.awaitSuccess("n1", "send", TOPIC, "new cluster");
+        assertEquals(Set.of("new cluster"), read("n1"));
     }
 
     private void nodeThatFoundedASecondClusterIsRefusedUntilItIsReset() throws Exception {

@@ -28,11 +28,13 @@ import java.util.Map;
 @Tag("recovery")
 final class RetainedStoreTest {
     private static final String ID = "g1.removed-1@n3";
+    private static final String ELECTED_WITHOUT = "ELECTED_WITHOUT_REPLICA";
     private static final int MESSAGES = 30;
 
     @Test
     void anotherNodeListsExportsRepublishesAndRemovesIt(@TempDir Path out) throws Exception {
-        try (ThreeNodes nodes = new ThreeNodes("sync", Map.of())) {
+        try (ThreeNodes nodes =
+                new ThreeNodes("sync", Map.of("controller.recoveryWaitMs", "2000"))) {
             nodes.start();
             try (Waystation client = nodes.connect();
                     Producer producer = client.producer(ProducerOptions.group("P"))) {
@@ -41,11 +43,22 @@ final class RetainedStoreTest {
                 }
             }
             nodes.cluster().awaitInSync(ThreeNodes.LIMIT);
-            nodes.ask("n1", "broker-group", "remove-replica", "g1", "n3");
+            nodes.cluster().killAll();
+            nodes.cluster().start(List.of("n1", "n2"), ThreeNodes.LIMIT);
+            nodes.await("the election", () -> hasAlarm(nodes, ELECTED_WITHOUT));
+            nodes.await(
+                    "two replicas in sync",
+                    () -> nodes.ask("n1", "broker-group", "list").at("/0/inSync").size() == 2);
+            Outcome preview =
+                    nodes.tell("n1", "broker-group", "remove-replica", "g1", "n3", "--dry-run");
+            assertTrue(preview.err().contains("g1 has no redundancy"), preview::toString);
+            nodes.ask("n1", Runbook.command("ELECTED_WITHOUT_REPLICA", "g1", "n3"));
+            nodes.await("the end of that alarm", () -> !hasAlarm(nodes, ELECTED_WITHOUT));
+            nodes.cluster().start(List.of("n3"), ThreeNodes.LIMIT);
             nodes.await("the count", () -> store(nodes).path("messages").asInt() == MESSAGES);
             assertEquals("removed", store(nodes).path("cause").asText());
             assertEquals("[\"Orders\"]", store(nodes).path("topics").toString());
-            nodes.await("the alarm", () -> hasAlarm(nodes));
+            nodes.await("the alarm", () -> hasAlarm(nodes, "QUARANTINE"));
 
             nodes.ask("n2", "quarantine", "export", ID, "--out", out.toString());
             assertEquals(MESSAGES, Files.readAllLines(out.resolve("messages.jsonl")).size());
@@ -62,7 +75,7 @@ final class RetainedStoreTest {
             for (String tail : nodes.ask("n1", "quarantine", "list").findValuesAsText("id")) {
                 assertEquals(0, nodes.tell("n1", "quarantine", "remove", tail, "--yes").code());
             }
-            nodes.await("the end of the alarm", () -> !hasAlarm(nodes));
+            nodes.await("the end of the alarm", () -> !hasAlarm(nodes, "QUARANTINE"));
 
             nodes.cluster().kill("n3");
             Outcome partial = nodes.tell("n1", "quarantine", "list");
@@ -76,7 +89,7 @@ final class RetainedStoreTest {
         return entries.path(entries.findValuesAsText("id").indexOf(ID));
     }
 
-    private static boolean hasAlarm(ThreeNodes nodes) {
-        return nodes.tell("n1", "cluster", "check").out().contains("QUARANTINE");
+    private static boolean hasAlarm(ThreeNodes nodes, String kind) {
+        return nodes.tell("n1", "cluster", "check").out().contains(kind);
     }
 }
