@@ -122,9 +122,7 @@ final class LogMembers implements AutoCloseable {
 
     /** Returns when some leader has applied it. */
     void write(String text) {
-        while (!tryWrite(leader(), text)) {
-            Thread.onSpinWait();
-        }
+        await(() -> tryWrite(leader(), text));
     }
 
     private static boolean tryWrite(LogMember leader, String text) {
@@ -202,7 +200,7 @@ final class LogMembers implements AutoCloseable {
                     new SofaRaftGroups(network.transport(id), SmallStores.PROVIDER)
                             .open(
                                     new RaftLogOptions(
-                                            "log",
+                                            Members.groupName(folder),
                                             self,
                                             voters,
                                             Term.NONE,

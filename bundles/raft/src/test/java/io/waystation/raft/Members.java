@@ -47,6 +47,11 @@ final class Members implements AutoCloseable {
         voters.forEach(this::open);
     }
 
+    /** SOFAJRaft allows one member of a name in a process, and tests run concurrently. */
+    static String groupName(Path folder) {
+        return "test-" + Integer.toHexString(folder.hashCode());
+    }
+
     MemoryNetwork network() {
         return network;
     }
@@ -64,7 +69,7 @@ final class Members implements AutoCloseable {
         SofaRaftGroups groups = new SofaRaftGroups(network.transport(id), SmallStores.PROVIDER);
         RaftGroupOptions options =
                 new RaftGroupOptions(
-                        "test",
+                        groupName(folder),
                         new RaftMember(id, 0),
                         voters.stream().map(voter -> new RaftMember(voter, 0)).toList(),
                         folder.resolve(id.value()),

@@ -81,43 +81,30 @@ class RaftLogTest {
         }
     }
 
+    /** The leader is patient, so it still leads when it appends what nobody else gets. */
     @Test
     void tailOfALeaderThatWasCutOffIsNeverSeen(@TempDir Path folder) {
-        int round = 0;
-        while (!hidesTheTailOfALeader(folder.resolve("round-" + round))) {
-            round++;
-        }
-    }
-
-    /**
-     * Cuts off a leader that then appends something which nobody else gets.
-     *
-     * @return false when it has lost its term before: what it proposed may come later, and commit
-     */
-    private static boolean hidesTheTailOfALeader(Path folder) {
         List<String> acknowledged = new ArrayList<>();
-        try (LogMembers members = new LogMembers(folder)) {
+        try (LogMembers members = new LogMembers(folder, PATIENT)) {
             write(members, acknowledged, 5);
             awaitAll(members, acknowledged);
             LogMember old = members.leader();
-            long end = old.store().log().bounds().lastIndex();
             members.network().cut(old.id());
-            try {
-                old.propose("divergent");
-            } catch (WaystationException tooLate) {
-                assertEquals(Category.RETRY, tooLate.category());
-                return false;
-            }
-            LogMembers.await(() -> old.hasAppendedBehind(end) || old.term() == 0);
-            if (!old.hasAppendedBehind(end)) {
-                return false;
-            }
+            append(old, "divergent");
             write(members, acknowledged, 5);
             members.network().heal(old.id());
             awaitAll(members, acknowledged);
+            assertTrue(old.hasFollowed());
             assertTrue(old.seen().stream().noneMatch(text -> text.equals("divergent")));
-            return true;
         }
+    }
+
+    /** Returns when the record is in the leader's own log. */
+    private static void append(LogMember leader, String text) {
+        long end = leader.store().log().bounds().lastIndex();
+        leader.propose(text);
+        LogMembers.await(() -> leader.hasAppendedBehind(end) || leader.term() == 0);
+        assertTrue(leader.hasAppendedBehind(end), "the leader lost its term before it appended");
     }
 
     @Test
@@ -155,39 +142,29 @@ class RaftLogTest {
     @Test
     void leadsOnceMoreWhereItIsHandedOver(@TempDir Path folder) {
         List<String> acknowledged = new ArrayList<>();
-        try (LogMembers members = new LogMembers(folder)) {
+        try (LogMembers members = new LogMembers(folder, PATIENT)) {
             write(members, acknowledged, 20);
+            awaitAll(members, acknowledged);
             LogMember old = members.leader();
+            long term = old.term();
             LogMember next = other(members, old);
-            LogMembers.await(
-                    () -> {
-                        boolean unused = members.leader().handOver(next.id());
-                        return next.term() > 0;
-                    });
+            assertTrue(old.handOver(next.id()));
+            LogMembers.await(() -> next.term() > 0 || old.resumptions() > 0);
+            assertEquals(term + 1, next.term(), "one election");
             write(members, acknowledged, 20);
             awaitAll(members, acknowledged);
         }
     }
 
+    /** Hands over to a member that is cut off, while the other one gets nothing on its disk. */
     @Test
     void aLeaderThatGoesOnSinceNobodyTookOverWaitsForWhatItProposed(@TempDir Path folder) {
-        int round = 0;
-        while (!goesOnWithSomethingUnderWay(folder.resolve("round-" + round))) {
-            round++;
-        }
-    }
-
-    /**
-     * Hands over to a member that is cut off, while the other one gets nothing on its disk.
-     *
-     * @return false when the leader has lost its term meanwhile, so that nothing was seen
-     */
-    private static boolean goesOnWithSomethingUnderWay(Path folder) {
         List<String> acknowledged = new ArrayList<>();
         try (LogMembers members = new LogMembers(folder, PATIENT)) {
             write(members, acknowledged, 5);
             awaitAll(members, acknowledged);
             LogMember leader = members.leader();
+            long term = leader.term();
             LogMember gone = other(members, leader);
             members.network().cut(gone.id());
             LogMember slow =
@@ -195,25 +172,18 @@ class RaftLogTest {
             Held held = slow.hold();
             write(members, acknowledged, 1);
             LogMembers.await(held::isHeld);
-            long end = leader.store().log().bounds().lastIndex();
-            try {
-                leader.propose("under way");
-            } catch (WaystationException tooLate) {
-                assertEquals(Category.RETRY, tooLate.category());
-                return false;
-            }
-            LogMembers.await(() -> leader.hasAppendedBehind(end) || leader.term() == 0);
+            append(leader, "under way");
             int stops = leader.stops();
-            if (!leader.hasAppendedBehind(end) || !leader.handOver(gone.id())) {
-                return false;
-            }
+            assertTrue(leader.handOver(gone.id()));
             // Tried once more when the first try is over; then the listener has heard of both.
-            LogMembers.await(() -> leader.handOver(gone.id()) || leader.hasFollowed());
-            LogMembers.await(() -> leader.stops() >= stops + 2 || leader.hasFollowed());
+            LogMembers.await(() -> leader.handOver(gone.id()));
+            LogMembers.await(() -> leader.stops() >= stops + 2);
             assertEquals(0, leader.resumptions(), "nobody else has what it proposed");
             held.release();
-            LogMembers.await(() -> leader.seen().contains("under way"));
-            return !leader.hasFollowed();
+            LogMembers.await(() -> leader.term() > 0 || leader.hasFollowed());
+            assertEquals(term, leader.term(), "it resumes its term");
+            assertEquals(1, leader.resumptions());
+            assertTrue(leader.seen().contains("under way"));
         }
     }
 
@@ -338,10 +308,12 @@ class RaftLogTest {
     /** Writes until nobody but one keeps what is the log's end now. */
     private static void trim(LogMembers members, List<String> acknowledged, LogMember than) {
         long end = members.leader().store().log().bounds().lastIndex();
-        while (members.all().stream().anyMatch(it -> it != than && it.keeps(end))) {
-            write(members, acknowledged, 1, LARGE);
-            members.all().forEach(LogMember::trim);
-        }
+        LogMembers.await(
+                () -> {
+                    write(members, acknowledged, 1, LARGE);
+                    members.all().forEach(LogMember::trim);
+                    return members.all().stream().noneMatch(it -> it != than && it.keeps(end));
+                });
     }
 
     private static LogMember other(LogMembers members, LogMember than) {

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,6 +37,7 @@ import java.util.stream.Stream;
  */
 @Tag("full")
 @Tag("storage")
+@Execution(ExecutionMode.SAME_THREAD)
 class RaftPowerCutTest {
     private static final int IMAGES = Integer.getInteger("powercut.raft.images", 20);
 
