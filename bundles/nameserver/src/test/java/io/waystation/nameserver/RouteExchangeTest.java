@@ -36,11 +36,18 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /** Real members in one process; the brokers are real ports that answer. */
 class RouteExchangeTest {
     private static final String SECRET = "the secret of the test cluster";
     private static final long WAIT_NS_MAX = 180_000_000_000L;
+    private static final int FIRST_PORT = 20_000;
+    private static final int PORTS = 12_000;
+
+    /** Concurrent tests never get the same port. */
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
     private final IoThreads threads = new IoThreads("test", 1);
     private final List<Server> servers = new ArrayList<>();
@@ -128,13 +135,12 @@ class RouteExchangeTest {
     }
 
     /** Below those that the kernel gives to outgoing connections, which are many here. */
-    private int freePort() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-            if (!members.contains("127.0.0.1:" + port) && isFree(port)) {
-                return port;
-            }
-        }
+    private static int freePort() {
+        return IntStream.generate(() -> FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS)
+                .limit(PORTS)
+                .filter(RouteExchangeTest::isFree)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static boolean isFree(int port) {

@@ -1,7 +1,6 @@
 package io.waystation.controller.node;
 
 import static io.waystation.controller.node.NodesOfCluster.GROUP;
-import static io.waystation.controller.node.NodesOfCluster.IDS;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -27,6 +26,8 @@ import io.waystation.spi.WaystationException.Category;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Three nodes that are voters and hold a replica each, with real Raft, databases and network. */
 @SuppressWarnings("NullAway.Init") // JUnit makes folder and cluster
@@ -47,16 +50,22 @@ class ControllerNodeTest {
 
     private static final String MIN_IN_SYNC = "group.g1.minInSync";
 
+    private static final AtomicInteger CLUSTERS = new AtomicInteger();
+
+    private final int cluster = CLUSTERS.incrementAndGet();
+    private final List<NodeId> ids =
+            Stream.of("n1", "n2", "n3").map(name -> new NodeId(name + "-" + cluster)).toList();
+
     @TempDir Path folder;
     private NodesOfCluster nodes;
 
     private void start(LeaseTimes leases) {
-        start(leases, IDS);
+        start(leases, ids);
     }
 
     private void start(LeaseTimes leases, List<NodeId> founders) {
-        nodes = new NodesOfCluster(folder, leases, founders);
-        IDS.forEach(nodes::join);
+        nodes = new NodesOfCluster(folder, leases, ids, founders);
+        ids.forEach(nodes::join);
         nodes.masterOf(3);
     }
 
@@ -66,6 +75,7 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void anotherReplicaTakesOverWhenTheMastersNodeIsGone() {
         start(NodesOfCluster.SHORT);
         NodeId leader = nodes.view().leader();
@@ -73,6 +83,7 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void anotherReplicaTakesOverWhenTheVoterThatLeadsDiesWithTheMaster() {
         start(NodesOfCluster.SHORT);
         NodeId leader = nodes.view().leader();
@@ -112,6 +123,7 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void aMasterHandsOverInOneStepAndKeepsNoLease() {
         start(NodesOfCluster.LONG);
         NodeId master = nodes.masterOf(3);
@@ -129,6 +141,7 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void aMasterThatWantsToStopHasAnotherTakeOverInOneStep() {
         start(NodesOfCluster.LONG);
         NodeId master = nodes.masterOf(3);
@@ -153,6 +166,7 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void aNodeThatIsDrainedIsNoMasterUntilThatIsTakenBack() {
         start(NodesOfCluster.SHORT);
         NodeId drained = nodes.masterOf(3);
@@ -163,7 +177,7 @@ class ControllerNodeTest {
         awaitCause(Cause.DRAINED);
         ControllerState after = afterARestart();
         assertTrue(group(after).isDrained(drained));
-        IDS.forEach(nodes::join);
+        ids.forEach(nodes::join);
         NodeId next = nodes.masterOf(3);
         assertNotEquals(drained, next);
         handsOver(next);
@@ -177,11 +191,12 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void aDrainedNodeStandsInForOneThatIsGone() {
         start(NodesOfCluster.SHORT);
         NodeId wanted = nodes.masterOf(3);
         Map<String, Optional<String>> others = new TreeMap<>();
-        IDS.stream()
+        ids.stream()
                 .filter(id -> !id.equals(wanted))
                 .forEach(
                         id ->
@@ -197,6 +212,7 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void aMasterGoesOnWhenTheOtherDoesNotGetAllOfItsLog() {
         start(NodesOfCluster.LONG);
         NodeId master = nodes.masterOf(3);
@@ -211,6 +227,7 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void replicasObeyTheDocumentAndTheSecondOfTwoOperatorsIsTold() {
         start(NodesOfCluster.LONG);
         Configuration first = nodes.change(0, "anna", Map.of(MIN_IN_SYNC, Optional.of("3"))).now();
@@ -232,6 +249,7 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void aChangeIsCarriedOutOnceThoughTheVoterThatLeadsDies() {
         start(NodesOfCluster.SHORT);
         Outcome unused = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("3")));
@@ -243,6 +261,7 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void refusesWhatTheDocumentCannotHold() {
         start(NodesOfCluster.LONG);
         for (Map<String, Optional<String>> wrong :
@@ -285,10 +304,11 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void votersAreAddedAndRemovedAndOneThatLostItsDiskIsAnother() throws IOException {
-        NodeId n1 = IDS.get(0);
-        NodeId n2 = IDS.get(1);
-        NodeId n3 = IDS.get(2);
+        NodeId n1 = ids.get(0);
+        NodeId n2 = ids.get(1);
+        NodeId n3 = ids.get(2);
         // The next step comes when no promise by the set before can last.
         start(LeaseTimes.ofMs(1_000, 100, 100), List.of(n1));
         assertEquals(Set.of(n1), nodes.view().state().voters().nodes());
@@ -315,6 +335,7 @@ class ControllerNodeTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void knowsAfterARestartOfAllWhatItKnewBefore() {
         start(NodesOfCluster.SHORT);
         Outcome unused = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("2")));
@@ -329,14 +350,14 @@ class ControllerNodeTest {
         assertEquals(Map.of("account.a", "x"), after.keyValues().values());
         // Now nobody reports, so nothing changes.
         assertEquals(after, afterARestart());
-        IDS.forEach(nodes::join);
+        ids.forEach(nodes::join);
         nodes.masterOf(3);
         awaitTermAfter(group(after).term());
     }
 
     private ControllerState afterARestart() {
-        IDS.forEach(nodes::kill);
-        IDS.reversed().forEach(nodes::start);
+        ids.forEach(nodes::kill);
+        ids.reversed().forEach(nodes::start);
         return nodes.view().state();
     }
 
@@ -346,8 +367,8 @@ class ControllerNodeTest {
                 () -> nodes.group().term().compareTo(before) > 0, () -> "a term after " + before);
     }
 
-    private static NodeId other(NodeId than) {
-        return IDS.stream().filter(id -> !id.equals(than)).findFirst().orElseThrow();
+    private NodeId other(NodeId than) {
+        return ids.stream().filter(id -> !id.equals(than)).findFirst().orElseThrow();
     }
 
     private static GroupRecord group(ControllerState state) {

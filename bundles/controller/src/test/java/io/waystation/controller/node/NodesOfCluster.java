@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -38,8 +39,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -48,8 +51,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Nodes n1, n2 and n3 of a cluster in this process, each with a replica of one group, and voters:
- * real Raft, databases and connections.
+ * Three nodes of a cluster in this process, each with a replica of one group, and voters: real
+ * Raft, databases and connections.
  */
 final class NodesOfCluster implements AutoCloseable {
     static final GroupName GROUP = new GroupName("g1");
@@ -73,8 +76,16 @@ final class NodesOfCluster implements AutoCloseable {
                     "store.tail.bytes", "4194304",
                     "store.segment.bytes", "1048576");
 
+    /** Below the ephemeral ports, so that a concurrent test cannot get a stopped node's port. */
+    private static final int FIRST_PORT = 12_000;
+
+    private static final int PORTS = 8_000;
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
+
     private final Path folder;
     private final LeaseTimes leases;
+    private final List<NodeId> ids;
     private final List<NodeId> founders;
     private final Map<NodeId, Integer> ports = new TreeMap<>();
     private final Map<NodeId, Running> running = new TreeMap<>();
@@ -82,30 +93,32 @@ final class NodesOfCluster implements AutoCloseable {
     private record Running(TcpTransport transport, ControllerNode node, TestReplica replica) {}
 
     /**
+     * @param ids of the nodes, in ascending order; concurrent tests need different ones, because
+     *     SOFAJRaft allows one member of a name in a process
      * @param founders with whom the controller begins
      */
-    NodesOfCluster(Path folder, LeaseTimes leases, List<NodeId> founders) {
+    NodesOfCluster(Path folder, LeaseTimes leases, List<NodeId> ids, List<NodeId> founders) {
+        this.ids = ids;
         this.folder = folder;
         this.leases = leases;
         this.founders = founders;
         // A node calls those with greater ids: their ports must be known.
-        IDS.reversed().forEach(this::start);
+        ids.reversed().forEach(this::start);
     }
 
     void start(NodeId id) {
         String[] entries =
-                IDS.stream()
+                ids.stream()
                         .map(node -> node + "@127.0.0.1:" + ports.getOrDefault(node, 1))
                         .toArray(String[]::new);
         TcpTransport transport = listen(id, entries);
-        ports.put(id, transport.port());
         ThreadEnvironment environment =
                 new ThreadEnvironment((name, failure) -> failure.printStackTrace());
         ControllerNode node =
                 new ControllerNode(
                         new ControllerOptions(
                                 id,
-                                new VoterOptions(founders, leases, Map.of(GROUP, IDS)),
+                                new VoterOptions(founders, leases, Map.of(GROUP, ids)),
                                 data(id).resolve("controller")),
                         transport,
                         new SofaRaftGroups(transport, stores()),
@@ -115,10 +128,24 @@ final class NodesOfCluster implements AutoCloseable {
         running.put(id, new Running(transport, node, new TestReplica(id, node.mastership())));
     }
 
+    private static int freePort() {
+        for (int i = 0; i < PORTS; i++) {
+            int port = FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS;
+            try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                return port;
+            } catch (IOException taken) {
+                // Another process has it.
+            }
+        }
+        throw new AssertionError("no free port");
+    }
+
     /** A port that it had before may be a stranger's for a moment. */
     private TcpTransport listen(NodeId id, String[] entries) {
         InetSocketAddress address =
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.getOrDefault(id, 0));
+                new InetSocketAddress(
+                        InetAddress.getLoopbackAddress(),
+                        ports.computeIfAbsent(id, unused -> freePort()));
         AtomicReference<@Nullable TcpTransport> started = new AtomicReference<>();
         await(
                 () -> {
@@ -241,15 +268,12 @@ final class NodesOfCluster implements AutoCloseable {
     /** Again while others come first, or no voter leads. */
     void share(String key, String text) {
         KeyValueStore store = running.values().iterator().next().node().mastership().keyValues();
-        while (!answer(
+        Supplier<CompletionStage<Boolean>> change =
                 () ->
                         store.read()
                                 .thenCompose(
-                                        seen ->
-                                                store.change(
-                                                        seen.revision(), Map.of(key, text))))) {
-            // The next try sees what the others have done.
-        }
+                                        seen -> store.change(seen.revision(), Map.of(key, text)));
+        await(() -> answer(change), () -> key + " is stored");
     }
 
     private ConfigurationDocument document() {

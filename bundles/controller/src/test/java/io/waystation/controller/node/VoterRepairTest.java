@@ -52,7 +52,7 @@ final class VoterRepairTest {
 
     @BeforeEach
     void start() {
-        nodes = new NodesOfCluster(directory, NodesOfCluster.SHORT, IDS);
+        nodes = new NodesOfCluster(directory, NodesOfCluster.SHORT, IDS, IDS);
         await(() -> state().voters().nodes().size() == IDS.size(), () -> "three voters");
         await(() -> state().group(NodesOfCluster.GROUP) != null, () -> "the group");
         founders = state().voters();

@@ -21,6 +21,8 @@ import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +33,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Replicas of one group, with clients that send while masters go and come. */
+/**
+ * Replicas of one group, with clients that send while masters go and come. Tests of {@code raft}
+ * cannot run concurrently with each other: SOFAJRaft allows one member of a name in a process.
+ */
 class ReplicatedBrokersTest {
     private static final String TOPIC = "T";
     private static final Set<Integer> RETRYABLE =
@@ -220,6 +225,7 @@ class ReplicatedBrokersTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void aMasterThatIsCutOffAcknowledgesNothingAndSaysSo() throws Exception {
         try (ThreeBrokers brokers = new ThreeBrokers(folder, SyncStrategy::new)) {
             NodeId first = brokers.awaitSettled();
@@ -338,6 +344,7 @@ class ReplicatedBrokersTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void aReplicaWithAnEmptyDiskIsRebuiltWhenTheLogDoesNotReachBackWhileSendsGoOn()
             throws Exception {
         GroupSetup.Retention retention = new GroupSetup.Retention(0, RETAINED_BYTES, 100);
@@ -367,6 +374,7 @@ class ReplicatedBrokersTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void whatOnlyTheOldMasterHadGoesToQuarantineBeforeItIsRebuilt() throws Exception {
         GroupSetup.Retention retention = new GroupSetup.Retention(0, RETAINED_BYTES, 100);
         try (ThreeBrokers brokers = new ThreeBrokers(folder, AsyncStrategy::new, retention)) {
@@ -415,7 +423,9 @@ class ReplicatedBrokersTest {
     /** A part of those that there are now. */
     private static void sendUntilGone(ThreeBrokers brokers, Function<List<Path>, Path> part)
             throws Exception {
-        try (Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC, LARGE_BYTES, 0)) {
+        // Retention runs every few seconds; sending faster would only fill the disk meanwhile.
+        try (Sending sending =
+                new Sending(brokers.nameServer.endpoint(), TOPIC, LARGE_BYTES, PAUSE_MS)) {
             awaitMore(brokers, sending);
             Set<Path> going = new HashSet<>();
             for (NodeId node : brokers.there()) {
