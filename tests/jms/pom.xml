@@ -16,10 +16,10 @@
     <reference.artemis.version>2.57.0</reference.artemis.version>
   </properties>
   <dependencies>
-    <!-- The installed tree that is tested. -->
+    <!-- Builds the installed tree first. Through the harness, so that Maven starts the longer system tests before these. -->
     <dependency>
       <groupId>io.waystation</groupId>
-      <artifactId>waystation-installer</artifactId>
+      <artifactId>waystation-test-harness</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
       <type>pom</type>

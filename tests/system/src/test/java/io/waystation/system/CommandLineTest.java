@@ -41,49 +41,48 @@ final class CommandLineTest extends ClientTest {
 
     @Test
     void sendsReceivesFindsAndTellsProgress() throws Exception {
-        assertEquals(0, run("", "topic", "create", topic, "--queues", "2").code());
-        JsonNode sent =
-                json(run("", "send", topic, "body 1", "--key", "k", "--tag", "A", "--json"));
-        Outcome lines = run("body 2\nbody 3\n", "send", topic, "--ordering-key", "o");
+        assertEquals(0, run("topic", "create", topic, "--queues", "2").code());
+        JsonNode sent = json(run("send", topic, "body 1", "--key", "k", "--tag", "A", "--json"));
+        Outcome lines = runProcess("body 2\nbody 3\n", "send", topic, "--ordering-key", "o");
         assertEquals(0, lines.code(), lines::err);
         assertEquals(3, lines.out().lines().count(), "a head and two rows");
 
-        Outcome looked = run("", "receive", topic);
+        Outcome looked = runProcess("", "receive", topic);
         List<String> stored = looked.out().lines().sorted().toList();
         // What is not answered within half of --timeout is sent again.
         assertEquals(List.of("body 1", "body 2", "body 3"), stored.stream().distinct().toList());
-        Outcome tagged = run("", "receive", topic, "--tags", "A", "--json");
+        Outcome tagged = runProcess("", "receive", topic, "--tags", "A", "--json");
         assertEquals("body 1", new ObjectMapper().readTree(tagged.out()).get("body").asText());
 
         String id = sent.get(0).get("brokerId").asText();
         assertEquals(
                 id,
-                json(run("", "message", "find", topic, "--key", "k", "--json"))
+                json(run("message", "find", topic, "--key", "k", "--json"))
                         .get(0)
                         .get("brokerId")
                         .asText());
-        assertTrue(run("", "message", "show", id).out().contains("body      body 1"));
+        assertTrue(run("message", "show", id).out().contains("body      body 1"));
         assertEquals("", sent.get(0).get("recallHandle").asText());
         String recallHandle =
-                json(run("", "send", topic, "later", "--delay", "3600", "--json"))
+                json(run("send", topic, "later", "--delay", "3600", "--json"))
                         .get(0)
                         .get("recallHandle")
                         .asText();
-        assertEquals(0, run("", "message", "recall", recallHandle).code());
-        assertEquals(1, run("", "message", "recall", recallHandle).code(), "it is gone");
-        assertEquals(2, run("", "message", "recall", "nonsense").code());
+        assertEquals(0, run("message", "recall", recallHandle).code());
+        assertEquals(1, run("message", "recall", recallHandle).code(), "it is gone");
+        assertEquals(2, run("message", "recall", "nonsense").code());
 
         Outcome consumed =
-                run("", "receive", topic, "--group", group, "--count", "2", "--wait", "120");
+                runProcess("", "receive", topic, "--group", group, "--count", "2", "--wait", "120");
         assertEquals(2, consumed.out().lines().count(), consumed::err);
         await().until(() -> lag() == stored.size() - 2);
-        assertEquals(0, run("", "group", "reset", group, topic, "--to", "latest").code());
+        assertEquals(0, run("group", "reset", group, topic, "--to", "latest").code());
         assertEquals(0, lag());
-        Outcome misspelt = run("", "group", "reset", group + "x", topic, "--to", "latest");
+        Outcome misspelt = run("group", "reset", group + "x", topic, "--to", "latest");
         assertTrue(misspelt.err().contains("does not exist yet"), misspelt::err);
-        assertTrue(run("", "group", "list").out().contains(group));
-        assertEquals(0, run("", "group", "delete", group).code());
-        assertEquals(0, run("", "topic", "delete", topic).code());
+        assertTrue(run("group", "list").out().contains(group));
+        assertEquals(0, run("group", "delete", group).code());
+        assertEquals(0, run("topic", "delete", topic).code());
     }
 
     @Test
@@ -91,7 +90,7 @@ final class CommandLineTest extends ClientTest {
     @Tag("node")
     void pipesKeepBytesThatAreNotUtf8() throws Exception {
         byte[] line = {(byte) 0xD6, (byte) 0xD0, 0x1B, (byte) 0xFF, '\n'};
-        assertEquals(0, run("", "topic", "create", topic).code());
+        assertEquals(0, run("topic", "create", topic).code());
         pipe(line, "send", topic);
         assertArrayEquals(line, pipe(new byte[0], "receive", topic, "--count=1", "--wait=60"));
     }
@@ -113,17 +112,17 @@ final class CommandLineTest extends ClientTest {
 
     @Test
     void saysWhatIsWrongAndHowBadly() throws Exception {
-        Outcome noTopic = run("", "topic", "show", "nowhere");
+        Outcome noTopic = run("topic", "show", "nowhere");
         assertEquals(1, noTopic.code());
         assertTrue(noTopic.err().startsWith("waystation: "), noTopic::err);
         assertEquals(1, noTopic.err().lines().count(), "no stack trace");
         Outcome noServer = CommandLine.run("", "topic", "list", "--nameserver", "127.0.0.1:1");
         assertEquals(1, noServer.code());
         assertTrue(noServer.err().contains("no connection to 127.0.0.1:1"), noServer::err);
-        assertEquals(2, run("", "send", "a b", "x").code());
-        assertEquals(2, run("", "topic").code());
-        assertEquals(2, run("", "group", "reset", group, topic, "--to", "sometime").code());
-        assertEquals(0, run("", "topic", "list").code());
+        assertEquals(2, run("send", "a b", "x").code());
+        assertEquals(2, run("topic").code());
+        assertEquals(2, run("group", "reset", group, topic, "--to", "sometime").code());
+        assertEquals(0, run("topic", "list").code());
     }
 
     @Test
@@ -132,7 +131,7 @@ final class CommandLineTest extends ClientTest {
             matches = "rocketmq",
             disabledReason = "it goes through the node's console")
     void makesATopicLocalFirstAndNoLonger() throws Exception {
-        assertEquals(0, run("", "topic", "create", topic).code());
+        assertEquals(0, run("topic", "create", topic).code());
         assertTrue(isLocalFirstAfter("topic", "local-first", topic));
         assertFalse(isLocalFirstAfter("topic", "local-first", topic, "--off"));
     }
@@ -146,7 +145,7 @@ final class CommandLineTest extends ClientTest {
 
     private long lag() throws Exception {
         long lag = 0;
-        for (JsonNode queue : json(run("", "group", "show", group, "--json"))) {
+        for (JsonNode queue : json(run("group", "show", group, "--json"))) {
             lag += queue.get("topic").asText().equals(topic) ? queue.get("lag").asLong() : 0;
         }
         return lag;
@@ -157,9 +156,18 @@ final class CommandLineTest extends ClientTest {
         return new ObjectMapper().readTree(outcome.out());
     }
 
-    private Outcome run(String input, String... arguments) throws Exception {
+    private Outcome run(String... arguments) {
+        return CommandLine.runHere(withNameServer(arguments));
+    }
+
+    /** For commands that use the standard streams directly. */
+    private Outcome runProcess(String input, String... arguments) throws Exception {
+        return CommandLine.run(input, withNameServer(arguments));
+    }
+
+    private String[] withNameServer(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--nameserver", server().nameServer(), "--timeout", "60"));
-        return CommandLine.run(input, all.toArray(String[]::new));
+        return all.toArray(String[]::new);
     }
 }

@@ -33,7 +33,8 @@ final class RetryTest extends ClientTest {
                             .with(
                                     ServerKind.chosen() == ServerKind.ROCKETMQ
                                             ? List.of("messageDelayLevel=" + LEVELS)
-                                            : List.of("broker.delay.levels=" + LEVELS)));
+                                            : List.of("broker.delay.levels=" + LEVELS))
+                            .withoutConsole());
 
     private final Queue<Received> tries = new ConcurrentLinkedQueue<>();
 

@@ -50,7 +50,8 @@ final class TransactionTest extends ClientTest {
                                 : List.of(
                                         "broker.transaction.timeoutMs=1000",
                                         "broker.transaction.checkIntervalMs=1000",
-                                        "broker.transaction.checksMax=" + checksMax));
+                                        "broker.transaction.checksMax=" + checksMax))
+                .withoutConsole();
     }
 
     @Override

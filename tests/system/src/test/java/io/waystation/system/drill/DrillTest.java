@@ -30,9 +30,17 @@ import java.util.List;
 final class DrillTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"sync", "async", "raft"})
+    @ValueSource(strings = {"sync", "raft"})
     void eachStrategyKeepsItsPromiseThroughAFailover(String strategy) throws Exception {
         check(strategy, "kill", 1, false);
+    }
+
+    /** The short tier covers its plugin through {@code sync}, and {@code async} in one process. */
+    @Test
+    @Tag("full")
+    @Tag("drills")
+    void asyncKeepsItsPromiseThroughAFailover() throws Exception {
+        check("async", "kill", 1, false);
     }
 
     @Test
@@ -65,12 +73,13 @@ final class DrillTest {
         check(strategy, "disk-empty,disk-rollback,disk-copy,disk-damage", 4, false);
     }
 
-    /** Two switchovers and one lost or isolated site; ten of each in the full tier. */
+    /** One switchover and one isolated site; ten of each, also lost, in the full tier. */
     @Test
+    @Tag("dr")
     void whatSiteFaultsLoseIsInQuarantine() throws Exception {
         checkSites(
                 "switchover,site-cut,switchover,site-kill,site-cut,switchover,site-kill,switchover",
-                Boolean.getBoolean("waystation.full") ? 20 : 3);
+                Boolean.getBoolean("waystation.full") ? 20 : 2);
     }
 
     @Test

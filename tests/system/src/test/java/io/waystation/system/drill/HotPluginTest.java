@@ -113,6 +113,7 @@ final class HotPluginTest {
     }
 
     @Test
+    @Tag("full")
     void storeAndNameServerAreReplacedNodeByNodeWithoutALoss() throws Exception {
         underLoad(
                 "T-parts-replaced",

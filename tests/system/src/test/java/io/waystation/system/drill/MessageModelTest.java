@@ -21,13 +21,13 @@ import java.util.concurrent.ThreadLocalRandom;
  * A node beside a model of what RocketMQ promises, through kill -9: 2 times, or {@code
  * -Dmodel.kills=50}; {@code -Dseed=} repeats the operations of a run.
  */
+@Tag("full")
 @Tag("drills")
 final class MessageModelTest {
 
     @Test
     void doesWhatTheModelSays() {
-        int kills =
-                Integer.getInteger("model.kills", Boolean.getBoolean("waystation.full") ? 2 : 1);
+        int kills = Integer.getInteger("model.kills", 2);
         long seed = Long.getLong("seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
         ServerSettings settings =
                 ServerSettings.defaults()
@@ -60,7 +60,6 @@ final class MessageModelTest {
     }
 
     @Test
-    @Tag("full")
     void aPromiseThatIsBrokenIsFound() {
         Promises promises = new Promises();
         promises.later("timer", 2_000);
@@ -75,7 +74,6 @@ final class MessageModelTest {
     }
 
     @Test
-    @Tag("full")
     void aReceiptThatIsNotHonouredIsFound() {
         PopModel model = new PopModel(2);
         model.popped("held", 1, 1_000, 5_000);

@@ -14,6 +14,8 @@ import io.waystation.transport.TcpTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -105,16 +107,19 @@ class PartitionTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void bothHearOfACutForward() {
         cut(Direction.FORWARD);
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void bothHearOfACutBackward() {
         cut(Direction.BACKWARD);
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void bothHearOfAFullCut() {
         cut(Direction.FORWARD, Direction.BACKWARD);
     }
