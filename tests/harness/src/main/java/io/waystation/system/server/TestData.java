@@ -16,10 +16,14 @@ import java.util.stream.Stream;
 
 /**
  * Deletes the node directories of a test class that has passed; those of a failed one stay, with
- * their logs. JUnit loads it as a service. It relies on classes running one at a time. Thread-safe.
+ * their logs. Prints the node starts of each class for {@code tests/times}. JUnit loads it as a
+ * service. It relies on classes running one at a time. Thread-safe.
  */
 public final class TestData implements TestWatcher, AfterAllCallback {
     private static final Set<Path> DIRECTORIES = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> SHARED = ConcurrentHashMap.newKeySet();
+
+    private final NodeStarts starts = new NodeStarts();
 
     private volatile boolean hasFailure;
 
@@ -31,6 +35,7 @@ public final class TestData implements TestWatcher, AfterAllCallback {
     /** Keeps a directory that later test classes use too. */
     public static void keep(Path directory) {
         DIRECTORIES.remove(directory);
+        SHARED.add(directory);
     }
 
     @Override
@@ -46,6 +51,10 @@ public final class TestData implements TestWatcher, AfterAllCallback {
         }
         List<Path> ofClass = List.copyOf(DIRECTORIES);
         DIRECTORIES.clear();
+        System.out.printf(
+                "Node starts in %s: %d%n",
+                context.getRequiredTestClass().getName(),
+                starts.countNew(ofClass) + starts.countNew(SHARED));
         boolean isKept = hasFailure || Boolean.getBoolean("waystation.keepData");
         hasFailure = false;
         if (!isKept) {
