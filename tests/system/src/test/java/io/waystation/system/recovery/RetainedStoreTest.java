@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.client.Message;
@@ -22,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The store of a removed replica is in the quarantine, and every node can act on it. */
 @Tag("full")
@@ -81,6 +84,41 @@ final class RetainedStoreTest {
             Outcome partial = nodes.tell("n1", "quarantine", "list");
             assertTrue(
                     partial.err().contains("lacks the quarantine of node n3"), partial::toString);
+        }
+    }
+
+    @Test
+    void theExportOfADamagedStoreFails(@TempDir Path out) throws Exception {
+        try (ThreeNodes nodes = new ThreeNodes("sync", Map.of())) {
+            nodes.start();
+            try (Waystation client = nodes.connect();
+                    Producer producer = client.producer(ProducerOptions.group("P"))) {
+                for (int i = 0; i < MESSAGES; i++) {
+                    producer.send(Message.of("Orders", "order " + i + "."));
+                }
+            }
+            nodes.cluster().awaitInSync(ThreeNodes.LIMIT);
+            nodes.ask("n1", "broker-group", "remove-replica", "g1", "n3");
+            Path store = nodes.home("n3").resolve("data/groups/g1.removed-1");
+            nodes.await("the retained store", () -> Files.exists(store.resolve("segments")));
+            try (Stream<Path> segments = Files.list(store.resolve("segments"))) {
+                Path file = segments.findFirst().orElseThrow().resolve("data.mdb");
+                String content = Files.readString(file, ISO_8859_1);
+                Files.writeString(file, content.replace("order 7.", "order 8."), ISO_8859_1);
+            }
+
+            Outcome partial =
+                    nodes.tell("n1", "quarantine", "export", ID, "--out", out + "/partial");
+            assertEquals(1, partial.code(), partial::toString);
+            assertTrue(partial.err().contains("incomplete: 1 damaged records"), partial::toString);
+            assertEquals(
+                    MESSAGES - 1, Files.readAllLines(out.resolve("partial/messages.jsonl")).size());
+
+            Files.write(store.resolve("state/data.mdb"), new byte[64 << 10]);
+            Outcome none = nodes.tell("n1", "quarantine", "export", ID, "--out", out + "/none");
+            assertEquals(1, none.code(), none::toString);
+            assertTrue(none.err().contains("Cannot read g1.removed-1"), none::toString);
+            assertFalse(Files.exists(out.resolve("none")));
         }
     }
 
