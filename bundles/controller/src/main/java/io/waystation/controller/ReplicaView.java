@@ -12,7 +12,7 @@ import java.util.Map;
  * @param version of the decision that it knows
  * @param options of its group that it obeys, by name: its node's own, and over them those of the
  *     configuration document that it knows
- * @param end of its log; where its strategy elects by itself nobody asks for that
+ * @param end of its log; in a self-electing group, empty while the group has a master
  */
 public record ReplicaView(
         GroupName group, NodeId node, long version, Map<String, String> options, LogEnd end) {}

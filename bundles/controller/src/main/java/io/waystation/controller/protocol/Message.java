@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** What nodes and voters tell each other. {@link MessageCodec} gives the bytes. */
 public sealed interface Message {
@@ -180,7 +181,32 @@ public sealed interface Message {
      * @param options that it obeys, as in {@link ReplicaView}
      */
     record SelfElected(GroupName group, List<NodeId> members, Map<String, String> options)
-            implements ToVoter {}
+            implements ToVoter {
+        /** Key of the log end among the options. It is no option; earlier releases ignore it. */
+        private static final String END = "logEnd";
+
+        SelfElected withEnd(LogEnd end) {
+            Map<String, String> all = new TreeMap<>(options);
+            all.put(END, end.index() + " " + end.term().value() + " " + end.position());
+            return new SelfElected(group, members, all);
+        }
+
+        /** Returns the end of the replica's log; an earlier release reports an empty one. */
+        LogEnd end() {
+            String[] parts = options.getOrDefault(END, "0 0 0").split(" ", -1);
+            return new LogEnd(
+                    Long.parseLong(parts[0]),
+                    new Term(Long.parseLong(parts[1])),
+                    Long.parseLong(parts[2]));
+        }
+
+        /** Returns the options without the log end. */
+        Map<String, String> obeyed() {
+            Map<String, String> obeyed = new TreeMap<>(options);
+            obeyed.remove(END);
+            return obeyed;
+        }
+    }
 
     /** The answer of the voter that leads to {@link SelfElected}. */
     record Wished(GroupName group, GroupWish wish) implements ToNode {}

@@ -327,7 +327,8 @@ final class ReplicaMastership implements Mastership {
         obeyed.keySet().retainAll(UNDER_EACH_STRATEGY);
         obeyed.put(
                 GroupOptions.STRATEGY, life.ownOptions().getOrDefault(GroupOptions.STRATEGY, ""));
-        return new SelfElected(life.group(), List.copyOf(replica.members()), obeyed);
+        return new SelfElected(life.group(), List.copyOf(replica.members()), obeyed)
+                .withEnd(life.logEnd().get());
     }
 
     void want(GroupWish wish) {

@@ -19,11 +19,11 @@ final class SelfElectedGroups {
     private final Map<GroupName, List<NodeId>> members = new HashMap<>();
     private final Map<GroupName, Map<NodeId, Heard>> heard = new HashMap<>();
 
-    private record Heard(Map<String, String> options, long timeNs) {}
+    private record Heard(SelfElected said, long timeNs) {}
 
     void hear(NodeId from, SelfElected said, long nowNs) {
         heard.computeIfAbsent(said.group(), key -> new TreeMap<>())
-                .put(from, new Heard(said.options(), nowNs));
+                .put(from, new Heard(said, nowNs));
         if (!said.members().isEmpty()) {
             members.put(said.group(), said.members());
         }
@@ -48,17 +48,22 @@ final class SelfElectedGroups {
 
     /** Those of a group that have just been heard of. */
     List<ReplicaView> replicas(GroupName group, long nowNs) {
-        return heard.getOrDefault(group, Map.of()).entrySet().stream()
-                .filter(replica -> isHeard(group, replica.getKey(), nowNs))
-                .map(
-                        replica ->
+        Map<NodeId, Heard> recent = new TreeMap<>(heard.getOrDefault(group, Map.of()));
+        recent.keySet().removeIf(node -> !isHeard(group, node, nowNs));
+        // Only a master names the members.
+        boolean hasMaster =
+                recent.values().stream().anyMatch(each -> !each.said.members().isEmpty());
+        List<ReplicaView> views = new ArrayList<>();
+        recent.forEach(
+                (node, last) ->
+                        views.add(
                                 new ReplicaView(
                                         group,
-                                        replica.getKey(),
+                                        node,
                                         0,
-                                        replica.getValue().options,
-                                        LogEnd.EMPTY))
-                .toList();
+                                        last.said.obeyed(),
+                                        hasMaster ? LogEnd.EMPTY : last.said.end())));
+        return views;
     }
 
     /**

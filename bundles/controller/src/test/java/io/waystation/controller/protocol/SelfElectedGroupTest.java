@@ -4,14 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ReplaceConfiguration;
+import io.waystation.controller.ReplicaView;
 import io.waystation.controller.protocol.LoneVoter.Sent;
 import io.waystation.controller.protocol.Message.Placed;
 import io.waystation.controller.protocol.Message.SelfElected;
 import io.waystation.controller.protocol.Message.Wished;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
 import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.GroupWish;
+import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Placement;
 
 import org.junit.jupiter.api.Test;
@@ -73,6 +76,20 @@ final class SelfElectedGroupTest {
         Map<String, String> options = Map.of(Configuration.MEMBERS, "a+b+c");
         GroupWish wish = new GroupWish(List.of(A, B, C), Set.of(), options, Era.FIRST);
         assertEquals(List.of(new Sent(C, new Wished(GROUP, wish))), asks(C, List.of()));
+    }
+
+    @Test
+    void logEndsAreReportedWhileTheGroupHasNoMaster() {
+        SelfElectedGroups groups = new SelfElectedGroups();
+        Map<String, String> options = Map.of("strategy", "raft");
+        LogEnd end = new LogEnd(7, Term.of(1, 2, 3), 900);
+
+        groups.hear(A, new SelfElected(GROUP, List.of(), options).withEnd(end), 0);
+        assertEquals(
+                List.of(new ReplicaView(GROUP, A, 0, options, end)), groups.replicas(GROUP, 0));
+
+        groups.hear(B, new SelfElected(GROUP, List.of(A, B), options).withEnd(end), 0);
+        assertEquals(LogEnd.EMPTY, groups.replicas(GROUP, 0).getFirst().end());
     }
 
     /** What a node gets for an answer. */

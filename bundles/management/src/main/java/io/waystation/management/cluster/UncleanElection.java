@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * An election of a master that may lack messages, before it is ordered.
@@ -34,6 +36,7 @@ public record UncleanElection(
         long lostMax,
         long version,
         String obstacle) {
+    private static final String NOT_ELECTED_HERE = "the controller does not elect its master";
 
     public UncleanElection {
         missing = List.copyOf(missing);
@@ -52,13 +55,16 @@ public record UncleanElection(
             @Nullable GroupRecord record,
             BrokerGroup said,
             String wanted) {
-        if (view == null || record == null || record.isSelfElected()) {
-            return refused(said.name(), "the controller does not elect its master");
+        if (view == null || record == null) {
+            return refused(said.name(), NOT_ELECTED_HERE);
         }
         List<ReplicaView> there =
                 view.replicas().stream()
                         .filter(replica -> replica.group().equals(record.group()))
                         .toList();
+        if (record.isSelfElected()) {
+            return refused(said.name(), selfElected(record, there));
+        }
         String needless = whyNeedless(record, there.stream().map(ReplicaView::node).toList());
         if (!needless.isEmpty()) {
             return refused(said.name(), needless);
@@ -92,6 +98,27 @@ public record UncleanElection(
                 loss.messagesMax(),
                 record.version(),
                 "");
+    }
+
+    /** Names the remedy for a group that elects its own master and has lost its majority. */
+    private static String selfElected(GroupRecord record, List<ReplicaView> there) {
+        Optional<String> survivor =
+                there.stream()
+                        .filter(replica -> replica.end().index() > 0)
+                        .max(Comparator.comparing(ReplicaView::end))
+                        .map(replica -> replica.node().value());
+        if (survivor.isEmpty()) {
+            return NOT_ELECTED_HERE;
+        }
+        String others =
+                record.wanted().stream()
+                        .map(NodeId::value)
+                        .filter(node -> !node.equals(survivor.get()))
+                        .collect(Collectors.joining(","));
+        return ("a majority of its replicas elects its master, so start their nodes. If that"
+                        + " majority is lost or damaged, stop node %s and run 'waystation cluster"
+                        + " recover --lost %s' there")
+                .formatted(survivor.get(), others);
     }
 
     /** Whether one will be elected, or is, with whom nothing is lost. */

@@ -240,6 +240,10 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         if (!wanted.nodes().isEmpty()) {
             now.retainAll(wanted.nodes());
         }
+        if (open.leader() == null) {
+            // Nobody has been elected yet.
+            now.retainAll(missing);
+        }
         ReplicaAlarms alarms = context.listener().alarms();
         now.stream()
                 .filter(node -> !missing.contains(node))

@@ -26,7 +26,8 @@ final class ScenarioRunner implements AutoCloseable {
         this.directory = directory;
     }
 
-    void run(String name, Scenario scenario) throws IOException {
+    /** Returns the steps and the actions of the operator. */
+    String run(String name, Scenario scenario) throws IOException {
         Transcript transcript = new Transcript();
         Path volume = Files.createTempDirectory(directory, "volume");
         boolean hasMemory =
@@ -58,6 +59,7 @@ final class ScenarioRunner implements AutoCloseable {
         if (Boolean.getBoolean("accidents.verbose")) {
             Files.write(log, transcript.eventsAndLogs());
         }
+        return transcript.events();
     }
 
     private synchronized SharedLinkKey linkKey() {

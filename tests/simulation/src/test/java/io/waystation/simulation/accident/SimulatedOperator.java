@@ -12,6 +12,7 @@ import io.waystation.simulation.embedded.NodeApi;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,14 @@ final class SimulatedOperator {
     /** In addition to the time that the alarm takes. */
     private static final Duration CONTROLLER_PATIENCE = Duration.ofSeconds(10);
 
+    /** Longer than {@code controller.recoveryWaitMs}, for which an election may wait. */
+    private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(35);
+
+    private static final Pattern MAJORITY_ADVICE =
+            Pattern.compile(
+                    "stop node (\\w+)\\S* and run 'waystation cluster recover --lost (\\S+)'");
+    private static final Pattern CLUSTER_ID =
+            Pattern.compile("[Nn]ode (\\w+)\\S* belongs to cluster ([0-9a-f-]+)");
     private static final String DAMAGED = "REPLICA_DAMAGED";
     private static final Pattern SITE_ADVICE =
             Pattern.compile("waystation dr (failover|reseed) --(to|site) ([ab])");
@@ -44,6 +53,7 @@ final class SimulatedOperator {
     private final Transcript transcript;
     private final Path firstBackup;
     private final Map<String, Deadline> withoutController = new HashMap<>();
+    private final Map<String, Deadline> withoutMajority = new HashMap<>();
     private String problem = "";
     private boolean mayFailOverToBlockedMirror;
 
@@ -195,7 +205,11 @@ final class SimulatedOperator {
     }
 
     private void recoverCluster(String site) throws Exception {
+        if (resetForeignNode(site)) {
+            return;
+        }
         if (hasAlarm(site, "NO_CONTROLLER")) {
+            withoutMajority.remove(site);
             if (withoutController
                     .computeIfAbsent(site, _ -> Deadline.after(CONTROLLER_PATIENCE))
                     .hasPassed()) {
@@ -211,9 +225,55 @@ final class SimulatedOperator {
             if (preview.path("obstacle").asText().isEmpty()) {
                 command(site, path, Map.of("node", preview.path("to").asText()));
             }
+            recoverMajority(site, preview.path("obstacle").asText());
         } catch (NodeApi.Refused e) {
             transcript.note("operator at " + site + " is refused: " + e.getMessage());
         }
+    }
+
+    /** Follows the advice for a {@code raft} group that stays without a master. */
+    private void recoverMajority(String site, String obstacle) throws Exception {
+        Matcher advice = MAJORITY_ADVICE.matcher(obstacle);
+        if (!advice.find()) {
+            withoutMajority.remove(site);
+        } else if (withoutMajority
+                .computeIfAbsent(site, _ -> Deadline.after(ELECTION_PATIENCE))
+                .hasPassed()) {
+            withoutMajority.remove(site);
+            executeOffline(
+                    advice.group(1), "cluster", "recover", "--lost", advice.group(2), "--yes");
+        }
+    }
+
+    /** Resets a node whose cluster id, according to the alarms, differs from the majority's. */
+    private boolean resetForeignNode(String site) throws Exception {
+        Map<String, String> ids = new HashMap<>();
+        for (String node : deployment.running(layout.nodes(site))) {
+            CLUSTER_ID
+                    .matcher(deployment.node(node).api().get("/alarms").toString())
+                    .results()
+                    .forEach(match -> ids.put(match.group(1), match.group(2)));
+        }
+        List<String> minority =
+                ids.keySet().stream()
+                        .filter(node -> Collections.frequency(ids.values(), ids.get(node)) == 1)
+                        .toList();
+        return minority.size() == 1
+                && executeOffline(minority.getFirst(), "node", "reset", "--yes");
+    }
+
+    /** Stops a node, runs a command on it and starts it. Returns whether the command succeeded. */
+    private boolean executeOffline(String node, String... command) throws Exception {
+        deployment.node(node).stop();
+        try {
+            deployment.node(node).execute(command);
+        } catch (NodeApi.Refused e) {
+            transcript.note("operator at " + node + " is refused: " + e.getMessage());
+            return false;
+        }
+        transcript.note("operator at " + node + ": " + String.join(" ", command));
+        Optional<String> unused = deployment.start(node, Duration.ZERO);
+        return true;
     }
 
     private boolean hasAlarm(String site, String kind) {
@@ -233,13 +293,8 @@ final class SimulatedOperator {
             deployment.node(node).stop();
         }
         for (String node : layout.nodes(site)) {
-            try {
-                deployment.node(node).execute("cluster", "recover", "--yes");
-                transcript.note("operator at " + node + ": cluster recover");
-                Optional<String> unused = deployment.start(node, Duration.ZERO);
+            if (executeOffline(node, "cluster", "recover", "--yes")) {
                 return;
-            } catch (NodeApi.Refused e) {
-                transcript.note("operator at " + node + " is refused: " + e.getMessage());
             }
         }
     }

@@ -1,0 +1,45 @@
+package io.waystation.simulation.accident;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Scenarios in one cluster that the generator has found to fail, checked by {@link Invariants}. */
+@Tag("full")
+@Tag("recovery")
+final class ClusterAccidentsTest {
+    @TempDir private Path directory;
+
+    @Test
+    void raftGroupLosesItsMajorityButTheControllerDoesNot() throws IOException {
+        run(
+                "lost-raft-majority",
+                "cluster recover --lost",
+                "CLUSTER raft: send 2500, quiet, power-cut n, damage n1 JOURNAL ZERO_PAGE 56,"
+                        + " empty n3, start n1 0, start n2 0, start n3 0, recover");
+    }
+
+    @Test
+    void nodeIsRolledBackToBeforeARestore() throws IOException {
+        run(
+                "roll-back-after-restore",
+                "operator at n1: node reset",
+                "CLUSTER sync: back-up n3, send 2500, snapshot n1, restore n 0, start n1 0, start"
+                        + " n2 0, start n3 0, send 2500, roll-back n1 0, start n1 0, recover");
+    }
+
+    /**
+     * @param event must occur, which shows that the accident had the intended effect
+     */
+    private void run(String name, String event, String scenario) throws IOException {
+        try (ScenarioRunner runner = new ScenarioRunner(directory)) {
+            String events = runner.run(name, Scenario.parse(scenario));
+            assertTrue(events.contains(event), events);
+        }
+    }
+}
