@@ -13,6 +13,7 @@ import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.replication.raft.RaftStrategy;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
 import io.waystation.spi.replication.RecoveryAlarms;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.transport.NodeTransport;
@@ -72,9 +73,10 @@ class RolledBackDiskTest {
         start(strategy, LONG_WAIT_MS);
         sendWithoutN2AndRollBack();
 
+        Term term = brokers.controller().group().term();
         brokers.start(N1);
         brokers.start(N2);
-        assertNoElection();
+        assertNoElection(term);
         brokers.start(N3);
 
         assertEquals(N3, brokers.awaitSettled());
@@ -231,11 +233,13 @@ class RolledBackDiskTest {
         }
     }
 
-    private void assertNoElection() {
+    /** The term shows an election before the elected replica takes its role. */
+    private void assertNoElection(Term term) {
         long sinceNs = System.nanoTime();
         brokers.await(
                 "the time of an election",
                 () -> {
+                    assertEquals(term, brokers.controller().group().term(), "elected without n3");
                     assertFalse(
                             brokers.there().stream()
                                     .anyMatch(node -> brokers.status(node).role() == Role.MASTER),
