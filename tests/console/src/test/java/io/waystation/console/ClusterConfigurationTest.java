@@ -32,9 +32,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -77,31 +78,18 @@ final class ClusterConfigurationTest {
     void rollsTheConfigurationBackAfterAPreview() throws Exception {
         configure(MIN_IN_SYNC + "=3", 1);
         configure(MIN_IN_SYNC + "=2", 2);
-        browser.until("the way back", this::isRolledBack);
-        browser.until("every replica goes by revision 3", this::isRevision3Obeyed);
-    }
-
-    /** Not while no voter leads; what was carried out all the same is not done again. */
-    private boolean isRolledBack() {
-        String back = MIN_IN_SYNC + " 2 -> 3";
         browser.go("/configuration");
         browser.seeAfter("#refresh", "#history", MIN_IN_SYNC + " 3 -> 2");
-        if (browser.sees("#history", back)) {
-            return true;
-        }
         browser.clickCell("#history", "2");
-        if (!browser.isAnswered("#difference", MIN_IN_SYNC)) {
-            return false;
-        }
+        browser.seeText("#difference", MIN_IN_SYNC);
         browser.picture("configuration");
         browser.clickCell("#history", "1");
         browser.click("#roll-back");
-        if (!browser.isAnswered("#preview", MIN_IN_SYNC)) {
-            return false;
-        }
+        browser.seeText("#preview", MIN_IN_SYNC);
         browser.picture("configuration-roll-back");
         browser.click("#submit");
-        return browser.isAnswered("#history", back);
+        browser.seeText("#history", MIN_IN_SYNC + " 2 -> 3");
+        browser.until("every replica goes by revision 3", this::isRevision3Obeyed);
     }
 
     private boolean isRevision3Obeyed() {
@@ -120,38 +108,30 @@ final class ClusterConfigurationTest {
             view = "Configuration",
             value = {"SEE_CONFIGURATION", "CHANGE_CONFIGURATION"})
     void changesTheConfigurationAfterAPreview() {
-        browser.until("a change", this::isChanged);
-        JsonNode entry = cluster.ask("config", "show").path("entries").path(0);
+        browser.go("/configuration");
+        browser.seeText("#history", MIN_IN_SYNC);
+        browser.click("#change");
+        browser.type("#value", "");
+        browser.click("#submit");
+        browser.seeText("#preview", MIN_IN_SYNC);
+        browser.picture("configuration-change");
+        browser.click("#submit");
+        browser.seeText("#history", MIN_IN_SYNC + " 3 -> (unset)");
+        JsonNode now = cluster.ask("config", "show");
+        assertEquals(4, now.path("revision").asLong());
+        JsonNode entry = now.path("entries").path(0);
         assertEquals(MIN_IN_SYNC, entry.path("key").asText());
         assertEquals("", entry.path("desired").asText());
     }
 
-    private boolean isChanged() {
-        String change = MIN_IN_SYNC + " 3 -> (unset)";
-        browser.go("/configuration");
-        browser.seeText("#history", MIN_IN_SYNC);
-        if (browser.sees("#history", change)) {
-            return true;
-        }
-        browser.click("#change");
-        browser.type("#value", "");
-        browser.click("#submit");
-        if (!browser.isAnswered("#preview", MIN_IN_SYNC)) {
-            return false;
-        }
-        browser.picture("configuration-change");
-        browser.click("#submit");
-        return browser.isAnswered("#history", change);
+    private void configure(String change, long revision) {
+        run("config", "set", change);
+        assertEquals(revision, cluster.ask("config", "show").path("revision").asLong());
     }
 
-    /** By the command line; again while no voter leads. */
-    private void configure(String change, long revision) {
-        browser.until(
-                change,
-                () -> {
-                    Outcome unused = cluster.tell("config", "set", change);
-                    return cluster.ask("config", "show").path("revision").asLong() == revision;
-                });
+    private void run(String... command) {
+        Outcome outcome = cluster.tell(command);
+        assertEquals(0, outcome.code(), outcome::toString);
     }
 
     @Test
@@ -160,41 +140,37 @@ final class ClusterConfigurationTest {
             view = "Nodes",
             value = {"REMOVE_VOTER", "ADD_VOTER"})
     void takesTheVoteFromANodeAndGivesItBack() {
-        awaitVoter(false, "remove-voter", "The voters will be n1, n2.");
-        awaitVoter(true, "add-voter", "The voters will be n1, n2, n3.");
+        changeVoter(false, "remove-voter", "The voters will be n1, n2.");
+        changeVoter(true, "add-voter", "The voters will be n1, n2, n3.");
     }
 
-    /** Again when it did not come about, which a busy machine can cause. */
-    private void awaitVoter(boolean isWanted, String action, String preview) {
+    private void changeVoter(boolean isWanted, String action, String preview) {
+        browser.go("/nodes");
+        browser.click("#" + action);
+        browser.click("#voters vaadin-checkbox:last-of-type");
+        browser.seeText("#preview", preview);
+        browser.picture(action);
+        browser.click("#submit");
+        browser.until("an outcome", () -> !browser.told().isEmpty());
         browser.until(
-                action,
-                () -> {
-                    browser.go("/nodes");
-                    browser.click("#" + action);
-                    browser.click("#voters vaadin-checkbox:last-of-type");
-                    if (browser.isAnswered("#preview", preview)) {
-                        browser.picture(action);
-                        browser.click("#submit");
-                        browser.until("an outcome", () -> !browser.told().isEmpty());
-                    }
-                    return cluster.row("id", "n3", "node", "list").path("voter").asBoolean()
-                            == isWanted;
-                });
+                action + ", after: " + browser.told(),
+                () ->
+                        cluster.row("id", "n3", "node", "list").path("voter").asBoolean()
+                                == isWanted);
     }
 
     @Test
     @Order(4)
     @CarriesOut(view = "Nodes", value = "HAND_OVER")
     void mastersAreSpreadOverTheNodes() throws Exception {
-        spread(() -> cluster.tell("node", "balance").code() == 0);
-        spread(this::isAsked);
+        spread(() -> run("node", "balance"));
+        spread(this::balanceInTheConsole);
     }
 
     @Test
     @Order(5)
     void mastersAreSpreadAgainWhenNothingHasChangedForAWhile() throws Exception {
-        spreadAfter("1");
-        spread(() -> true);
+        spread(() -> spreadAfter("1"));
         spreadAfter("300");
     }
 
@@ -205,35 +181,70 @@ final class ClusterConfigurationTest {
         browser.seeTold("Saved for all nodes.");
     }
 
-    /** Again when it did not come about, which a busy machine can cause. */
-    private void spread(Callable<Boolean> work) throws Exception {
+    /** Puts both masters on one node; the action must then cause exactly one hand-over. */
+    private void spread(Runnable action) throws Exception {
+        awaitElectable();
+        String master = cluster.master();
+        if (masters().size() > 1) {
+            run("broker-group", "hand-over", "g2", master);
+            awaitElectable();
+        }
+        assertEquals(1, preview().size());
+        List<String> before = elections();
+
+        action.run();
+
         cluster.await(
-                "one node is master of both groups",
-                () -> {
-                    Outcome unused =
-                            cluster.tell("broker-group", "hand-over", "g2", cluster.master());
-                    return preview().size() == 1;
-                });
-        cluster.await(
-                "each group has a master of its own",
-                () -> {
-                    boolean unused = work.call();
-                    return preview().isEmpty() && masters().size() == 2;
-                });
+                "the hand-over is recorded",
+                () -> electionsAfter(before).stream().anyMatch(it -> !it.endsWith("HANDED_OVER")));
+        List<String> added = electionsAfter(before);
+        assertEquals(1, added.size(), added::toString);
+        assertTrue(added.getFirst().endsWith("BALANCED"), added::toString);
+        awaitElectable();
+        assertEquals(2, masters().size());
+        assertEquals(0, preview().size());
     }
 
-    private boolean isAsked() {
+    /** After a hand-over, the other replicas need a moment to follow the new master. */
+    private void awaitElectable() throws Exception {
+        cluster.nodes().awaitInSync(ConsoleCluster.LIMIT);
+        cluster.await(
+                "all six replicas are electable",
+                () ->
+                        cluster.ask("broker-group", "list").findParents("electable").stream()
+                                        .filter(it -> it.path("electable").asBoolean())
+                                        .filter(it -> !it.path("state").asText().equals("SILENT"))
+                                        .count()
+                                == 6);
+    }
+
+    /** The group, term and cause of each election. */
+    private List<String> elections() {
+        List<String> all = new ArrayList<>();
+        for (String group : BOTH) {
+            for (JsonNode election : cluster.ask("broker-group", "history", group)) {
+                all.add(
+                        group
+                                + " "
+                                + election.required("term")
+                                + " "
+                                + election.required("cause").asText());
+            }
+        }
+        return all;
+    }
+
+    private List<String> electionsAfter(List<String> before) {
+        return elections().stream().filter(it -> !before.contains(it)).toList();
+    }
+
+    private void balanceInTheConsole() {
         browser.go("/nodes");
         browser.click("#balance");
-        browser.until(
-                "a preview, or that there is nothing to do",
-                () -> browser.sees("#preview", "hands over") || !browser.told().isEmpty());
-        if (browser.sees("#preview", "hands over")) {
-            browser.picture("balance");
-            browser.click("#submit");
-            browser.until("an outcome", () -> !browser.told().isEmpty());
-        }
-        return true;
+        browser.seeText("#preview", "hands over");
+        browser.picture("balance");
+        browser.click("#submit");
+        browser.until("an outcome", () -> !browser.told().isEmpty());
     }
 
     private JsonNode preview() {
@@ -292,9 +303,7 @@ final class ClusterConfigurationTest {
             admin.topicsOf("g1").put(new SubscriptionGroupConfig("Patient", 3));
             Puller puller = client.puller("Patient");
             puller.commit(new MessageQueue("Brought", "g1", 0), 0);
-            cluster.await(
-                    "the topic is in both groups",
-                    () -> cluster.tell("topic", "spread", "Brought").code() == 0);
+            run("topic", "spread", "Brought");
             assertEquals(
                     3, admin.topicsOf("g2").consumerGroup("Patient").orElseThrow().retryMaxTimes());
         }

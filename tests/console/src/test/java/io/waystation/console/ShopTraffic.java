@@ -1,5 +1,7 @@
 package io.waystation.console;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
@@ -45,32 +47,24 @@ final class ShopTraffic implements AutoCloseable {
 
     /** Creates a topic with exactly this many numbered orders; the last one is the newest. */
     void fill(String topic, int count) {
-        Awaitility.await()
-                .atMost(ConsoleCluster.LIMIT)
-                .ignoreExceptions()
-                .until(() -> tryToFill(topic, count));
-    }
-
-    /** A send that is retried on the other broker group is stored twice; then start again. */
-    private boolean tryToFill(String topic, int count) {
-        createAndSend(topic, count);
-        if (client.admin().topicCount(topic).messages() == count) {
-            return true;
-        }
-        client.admin().deleteTopic(topic);
-        return false;
-    }
-
-    private void createAndSend(String topic, int count) {
         client.admin().putTopic(new TopicConfig(topic, 2, 2, 6, false));
         Awaitility.await()
                 .atMost(ConsoleCluster.LIMIT)
                 .ignoreExceptions()
                 .until(() -> client.puller("shop").queues(topic).size() == 4);
-        send(topic, 0, count - 1);
-        long sentMs = System.currentTimeMillis();
-        Awaitility.await().until(() -> System.currentTimeMillis() > sentMs);
-        send(topic, count - 1, count);
+        // A resend after a timeout would be stored twice, so one attempt gets all the time.
+        int timeoutMs = (int) ConsoleCluster.LIMIT.toMillis();
+        ProducerOptions patient =
+                ProducerOptions.group("shop-history")
+                        .timeoutMs(timeoutMs)
+                        .attemptTimeoutMs(timeoutMs);
+        try (Producer filler = client.producer(patient)) {
+            send(filler, topic, 0, count - 1);
+            long sentMs = System.currentTimeMillis();
+            Awaitility.await().until(() -> System.currentTimeMillis() > sentMs);
+            send(filler, topic, count - 1, count);
+        }
+        assertEquals(count, client.admin().topicCount(topic).messages(), "messages in " + topic);
     }
 
     void subscribe(String group, String topic) {
@@ -84,8 +78,8 @@ final class ShopTraffic implements AutoCloseable {
         }
         int count = (int) (40 + 15 * Math.sin(round / 15.0));
         try {
-            send(ORDERS, sent, sent + count);
-            send(PAYMENTS, sent, sent + count / 2);
+            send(producer, ORDERS, sent, sent + count);
+            send(producer, PAYMENTS, sent, sent + count / 2);
             sent += count;
             consume("fulfilment", ORDERS, 500);
             consume("billing", PAYMENTS, 500);
@@ -95,7 +89,7 @@ final class ShopTraffic implements AutoCloseable {
         }
     }
 
-    private void send(String topic, int from, int to) {
+    private static void send(Producer producer, String topic, int from, int to) {
         CompletableFuture.allOf(
                         IntStream.range(from, to)
                                 .mapToObj(number -> producer.sendAsync(order(topic, number)))
@@ -107,7 +101,9 @@ final class ShopTraffic implements AutoCloseable {
         String body =
                 "{\"orderId\":%d,\"sku\":\"A-%d\",\"amount\":%d.90,\"currency\":\"CNY\"}"
                         .formatted(number, number * 37 % 900, number * 13 % 400);
+        // The ordering key keeps a resend after an election in its group, which detects duplicates.
         return Message.of(topic, body)
+                .withOrderingKey("order-" + number)
                 .withKey("order-" + number)
                 .withTag(number % 2 == 0 ? "paid" : "created");
     }
