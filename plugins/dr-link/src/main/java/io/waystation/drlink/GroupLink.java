@@ -35,6 +35,7 @@ final class GroupLink implements AutoCloseable {
     private final NewGroups newGroups;
     private final Failover failover;
     private final AvailabilityWatch availability;
+    private final SplitBrainWatch splitBrain;
     private final AtomicReference<String> controlProblem = new AtomicReference<>("");
     private final AtomicReference<String> transferProblem = new AtomicReference<>("");
 
@@ -47,6 +48,7 @@ final class GroupLink implements AutoCloseable {
         newGroups = new NewGroups(context);
         failover = new Failover(context, primary, seeding, newGroups);
         availability = new AvailabilityWatch(context);
+        splitBrain = new SplitBrainWatch(context);
         context.workers().repeat("dr-control-" + context.name(), STEP_INTERVAL_MS, this::control);
         context.workers().repeat("dr-transfer-" + context.name(), STEP_INTERVAL_MS, this::transfer);
     }
@@ -102,6 +104,7 @@ final class GroupLink implements AutoCloseable {
 
     private void control(SiteStatus own) {
         availability.step(own);
+        splitBrain.step(own);
         context.lastKnownPeer()
                 .ifPresent(
                         peer ->

@@ -43,6 +43,9 @@ final class Remedies {
                     "Republish or export an entry, then run 'waystation quarantine remove ID'.";
             case "DR_NO_PRIMARY" ->
                     "If the primary site is lost, run 'waystation dr failover --to SITE'.";
+            case "DR_SPLIT_BRAIN" ->
+                    "Move one site's copy to its quarantine with 'waystation dr reseed --site SITE --group %s'."
+                            .formatted(group);
             case "DR_LINK", "DR_LAG", "DR_FAILOVER", "DR_SETTINGS" -> "See 'waystation dr status'.";
             case "ELECTED_WITHOUT_REPLICA" ->
                     "If that node is lost, run 'waystation broker-group remove-replica %s NODE'."
@@ -52,6 +55,7 @@ final class Remedies {
                             + " backup.";
             case "VOTER_DAMAGED", "VOTER_REBUILT" ->
                     "Check the disk. The other voters rebuild this one.";
+            case "FILE_DAMAGED" -> "See \"Other files\" in docs/scrub.md.";
             case "CLIENT_USERS_MISSING" -> "See \"Lost users\" in docs/security.md.";
             case "DISK_STALLED" -> "Check the disk.";
             case "DUPLICATE_NODE" -> "To add a node, use 'waystation node invite', not a copy.";

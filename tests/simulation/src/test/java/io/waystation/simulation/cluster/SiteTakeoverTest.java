@@ -240,11 +240,14 @@ class SiteTakeoverTest {
 
             sites.heal();
 
-            sites.await("the alarm", () -> hasLinkAlarm(atB));
+            sites.await(
+                    "the alarm at both sites",
+                    () -> hasSplitBrainAlarm(atA) && hasSplitBrainAlarm(atB));
             assertEquals("blocked", sites.b.link().status().getLast().state());
             assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, send(atA));
             sites.b.link().reseed(ADDED, "a");
             sites.await("the mirror", () -> isMirrored(atB, atA));
+            sites.await("the end of the alarm", () -> !hasSplitBrainAlarm(atB));
             assertTrue(
                     sites.a.retained(sites.a.master()).toString().contains("g2.reseeded-1"),
                     "the log of site a is in its quarantine");
@@ -262,12 +265,12 @@ class SiteTakeoverTest {
         }
     }
 
-    private static boolean hasLinkAlarm(SiteGroup replica) throws Exception {
+    private static boolean hasSplitBrainAlarm(SiteGroup replica) throws Exception {
         try (RawClient client = new RawClient(replica.status().orElseThrow().address())) {
             return client.alarms().stream()
                     .anyMatch(
                             alarm ->
-                                    alarm.kind().equals("DR_LINK")
+                                    alarm.kind().equals("DR_SPLIT_BRAIN")
                                             && alarm.message().contains("dr reseed"));
         }
     }

@@ -1,0 +1,61 @@
+package io.waystation.drlink;
+
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.spi.site.SiteStatus;
+
+/**
+ * Raises an alarm on the masters of both sites while each has a log that it wrote as the primary.
+ * Unlike {@code DR_LINK}, it fails the cluster check. For one thread.
+ */
+final class SplitBrainWatch {
+    private static final String KIND = "DR_SPLIT_BRAIN";
+    private static final long ALARM_MS = 15_000;
+
+    private final LinkContext context;
+    private long agreedNs = System.nanoTime();
+
+    SplitBrainWatch(LinkContext context) {
+        this.context = context;
+    }
+
+    void step(SiteStatus own) {
+        long nowNs = System.nanoTime();
+        LinkOptions options = context.options();
+        SiteStatus peer = context.peer().map(Sighting::status).orElse(null);
+        if (!own.isMaster() || peer == null || !conflict(own, peer)) {
+            agreedNs = nowNs;
+            context.group().alarms().clear(KIND, options.peerSite());
+        } else if (!isSameLog(own, peer) || nowNs - agreedNs > options.limits().leaseNs()) {
+            // Within one log, the former primary first gets time to learn of the failover.
+            String message =
+                    "Both sites have accepted writes. "
+                            + new LinkStates(options, context.topology())
+                                    .of(context.name())
+                                    .detail();
+            context.group()
+                    .alarms()
+                    .raise(new ReplicaAlarm(KIND, options.peerSite(), 0, message), ALARM_MS);
+        }
+    }
+
+    /** A fenced site recovers by itself, unless its log is unrelated to the other site's. */
+    private static boolean conflict(SiteStatus own, SiteStatus peer) {
+        return isSameLog(own, peer)
+                ? isWriter(own) && isWriter(peer)
+                : hasWritten(own) && hasWritten(peer);
+    }
+
+    private static boolean isSameLog(SiteStatus own, SiteStatus peer) {
+        return own.epoch().logId() == peer.epoch().logId();
+    }
+
+    private static boolean isWriter(SiteStatus site) {
+        return site.role() == SiteRole.PRIMARY || site.role() == SiteRole.UNLINKED;
+    }
+
+    private static boolean hasWritten(SiteStatus site) {
+        return (isWriter(site) || site.role() == SiteRole.FENCED)
+                && site.committed().position() > 0;
+    }
+}
