@@ -1,6 +1,7 @@
 package io.waystation.drlink;
 
 import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 
 /** Raises an alarm on a master while no reachable site accepts writes. For one thread. */
@@ -38,6 +39,9 @@ final class AvailabilityWatch {
         if (peer != null && peer.isPrimary()) {
             return "at site %s, %s. Run 'waystation cluster check' there"
                     .formatted(options.peerSite(), peer.status().obstacle());
+        }
+        if (peer != null && own.role() == SiteRole.PRIMARY) {
+            return own.obstacle() + ". See 'waystation dr status'";
         }
         return "%s. See 'waystation dr status'. %s"
                 .formatted(

@@ -18,6 +18,11 @@ import java.util.stream.Stream;
 record LinkStates(LinkOptions options, Topology topology) {
     static final String MIRRORING = "mirroring";
 
+    private static final Condition UNCONFIRMED =
+            new Condition(
+                    "disconnected",
+                    "The primary has not confirmed yet that the mirror's log matches its own");
+
     private record Condition(String state, String detail) {}
 
     DisasterRecovery.LinkState of(GroupName group) {
@@ -60,7 +65,9 @@ record LinkStates(LinkOptions options, Topology topology) {
                 mirror,
                 epoch.number(),
                 condition.state,
-                lag(group, epoch, mirror),
+                condition.equals(UNCONFIRMED)
+                        ? DisasterRecovery.Lag.UNKNOWN
+                        : lag(group, epoch, mirror),
                 Stream.of(condition.detail, advice(group))
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining(". ")));
@@ -141,6 +148,10 @@ record LinkStates(LinkOptions options, Topology topology) {
         if (!primary.isPrimary() || !mirror.mirrors(primary.status().epoch())) {
             return new Condition(
                     "blocked", "Site " + describe(primary) + "; site " + describe(mirror));
+        }
+        // The primary measures the lag only for a prefix of its log.
+        if (primary.group().lagMs() < 0) {
+            return UNCONFIRMED;
         }
         if (primary.node().hasWitness() != mirror.node().hasWitness()) {
             return new Condition(MIRRORING, "dr.witness is set at only one site");

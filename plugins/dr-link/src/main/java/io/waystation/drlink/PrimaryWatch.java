@@ -77,6 +77,10 @@ final class PrimaryWatch {
             healthyNs = nowNs;
             return;
         }
+        // The link is not shown as mirroring before the first measurement.
+        if (lagMs < 0 && mirrored != null && own.role() == SiteRole.PRIMARY) {
+            lagMs = oldestUnmirroredMs(mirrored);
+        }
         if (nowNs - nextStepNs < 0) {
             return;
         }
@@ -171,6 +175,11 @@ final class PrimaryWatch {
                     "The mirror is %s bytes behind, at least half of dr.lag.bytesMax. Check the link and the mirror's disks."
                             .formatted(bytes));
         }
+        return oldestUnmirroredMs(mirrored);
+    }
+
+    /** Returns -1 unless the mirror's log is a prefix of this one. */
+    private long oldestUnmirroredMs(LogPoint mirrored) {
         LogSource.Read next = context.group().source().read(mirrored, 1, 0);
         if (next.match() != LogSource.Match.PREFIX) {
             return -1;

@@ -89,6 +89,28 @@ class SiteRestoreTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    @Tag("dr")
+    void aMirrorThatHasNotNoticedARestoreIsNotShownAsMirroring() throws Exception {
+        try (TwoSites sites = start("single", "single", 3)) {
+            Backup backup = sites.a.backUp("backup");
+            sites.a.send("only at the mirror", 5);
+            sites.awaitMirrored();
+            sites.a.stop();
+            sites.cutConnections("b", "a");
+            sites.await(
+                    "the mirror to be idle", () -> sites.b.state().detail().startsWith("Site a"));
+
+            sites.a.restore(backup, 0);
+            sites.a.start();
+            sites.a.send("only at the primary", 1);
+
+            assertEquals("disconnected", sites.a.state().state());
+            assertEquals(DisasterRecovery.Lag.UNKNOWN, sites.a.state().lag());
+        }
+    }
+
     /** The new messages are as long as the lost ones, so records end at the same positions. */
     private static void assertFailoverKeepsBothHistories(TwoSites sites, Map<Long, String> expected)
             throws Exception {
