@@ -2,6 +2,7 @@ package io.waystation.broker.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.GroupSetup;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.broker.memory.MemoryLog;
@@ -12,7 +13,10 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.spi.mastership.GroupDecision;
+import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Mastership;
+import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.route.BrokerRoute;
 import io.waystation.spi.route.ClientZones;
@@ -57,6 +61,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -86,6 +92,8 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
 
     /** What clients may do. */
     public volatile AccessRules rules = AccessRules.NONE;
+
+    private volatile boolean isHandingOver;
 
     volatile ZoneNetworks networks = ZoneNetworks.NONE;
 
@@ -188,6 +196,34 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         }
     }
 
+    /** Decides nothing, but lets a test hold a hand-over open. */
+    private final class NoController implements Mastership {
+        @Override
+        public void join(LogEnd end, Consumer<GroupDecision> decisions) {
+            throw new IllegalStateException("a group of one has no elections");
+        }
+
+        @Override
+        public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
+            throw new IllegalStateException("a group of one has no in-sync set");
+        }
+
+        @Override
+        public long leaseUntilNs(Term term) {
+            return Long.MIN_VALUE;
+        }
+
+        @Override
+        public boolean isHandingOver() {
+            return isHandingOver;
+        }
+
+        @Override
+        public void leave() {
+            // It never joined.
+        }
+    }
+
     /** A client's end of a connection, and what the broker asked of it, to be released. */
     public record Client(RemotingChannel channel, BlockingQueue<RemotingCommand> asked) {
 
@@ -248,6 +284,29 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         broker.whenReady(() -> master.complete(true));
         broker.attach(strategy);
         assertEquals(true, master.completeOnTimeout(false, WAIT_S, TimeUnit.SECONDS).join());
+    }
+
+    /** Makes this broker a master that has requested a hand-over. */
+    public void startHandOver() {
+        detach();
+        await(() -> !routes.hasBroker());
+        GroupEngine engine = broker.replica().engine();
+        engine.attach(strategy, ReplicaPorts.ALONE.with(new NoController()));
+        await(() -> engine.isMaster() && routes.hasBroker());
+        isHandingOver = true;
+    }
+
+    /** Lets the hand-over fail, so that this broker remains master. */
+    public void abandonHandOver() {
+        isHandingOver = false;
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
+        while (!condition.getAsBoolean()) {
+            assertEquals(true, System.nanoTime() - endNs < 0, "timed out");
+            Thread.onSpinWait();
+        }
     }
 
     /** The strategy goes. */

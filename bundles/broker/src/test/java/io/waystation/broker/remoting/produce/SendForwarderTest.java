@@ -8,6 +8,7 @@ import static io.waystation.broker.node.BrokerFixture.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.broker.node.BrokerFixture;
 import io.waystation.broker.node.BrokerFixture.Client;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /** A client sends to a replica that another has followed as master. */
@@ -128,6 +130,34 @@ final class SendForwarderTest {
         assertCode(ResponseCode.SERVICE_NOT_AVAILABLE, client.call(direct()));
         assertFalse(answer.isDone());
         follow(old, master.broker.endpoint());
+        assertCode(ResponseCode.SUCCESS, answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void aSendDuringAHandOverGoesToTheSuccessor() throws Exception {
+        try (BrokerFixture leaving = new BrokerFixture()) {
+            Client sender = leaving.client();
+            leaving.startHandOver();
+            publish(leaving, master.broker.endpoint(), 1);
+
+            CompletableFuture<RemotingCommand> answer = sender.start(send("T", 0, "m", ""));
+            // The response to a later request shows that the send has arrived.
+            sender.call(send("no such name", 0, "", "").withRemark(SendRequestHeader.FOR_MASTER));
+            follow(leaving, master.broker.endpoint());
+
+            assertCode(ResponseCode.SUCCESS, answer.get(10, TimeUnit.SECONDS));
+            assertEquals(List.of("m"), bodies(master.client().call(pull("g", "T", 0, 0))));
+        }
+    }
+
+    @Test
+    void aPausedWriteResumesWhenTheHandOverFails() throws Exception {
+        master.startHandOver();
+        CompletableFuture<RemotingCommand> answer = master.client().start(direct());
+        assertThrows(TimeoutException.class, () -> answer.get(100, TimeUnit.MILLISECONDS));
+
+        master.abandonHandOver();
+
         assertCode(ResponseCode.SUCCESS, answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
     }
 
