@@ -84,6 +84,8 @@ class ResilienceCheckTest {
         assertEquals("ERROR", severityOfNodeAlarm("DISK_STALLED"));
         assertEquals("ERROR", severityOfNodeAlarm("KIND_OF_A_LATER_RELEASE"));
         assertEquals("WARNING", severityOfNodeAlarm("QUARANTINE"));
+        assertEquals("WARNING", severityOfNodeAlarm("DR_LINK"));
+        assertEquals("ERROR", severityOfNodeAlarm("DR_SPLIT_BRAIN"));
     }
 
     @Test
