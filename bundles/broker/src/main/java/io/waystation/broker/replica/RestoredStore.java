@@ -13,10 +13,12 @@ import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.spi.store.RestoreLog;
+import io.waystation.spi.store.StoreDamagedException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,12 +39,14 @@ public final class RestoredStore {
      * crash.
      *
      * @return whether the store was being restored
+     * @throws StoreDamagedException if the restore log is damaged
      */
     public static boolean complete(GroupStoreProvider stores, GroupName group, Path directory) {
         if (Files.notExists(RestoreLog.in(directory))) {
             return false;
         }
         LOG.info("Group {}: completing the restore from a backup", group);
+        verify(directory);
         try (GroupStore store = stores.openWithFsync(group, directory)) {
             LogReplay replay = new LogReplay(store);
             RestoreLog.read(directory, frame -> add(replay, frame));
@@ -57,15 +61,29 @@ public final class RestoredStore {
                     store.status().appliedPosition());
             return true;
         } catch (IOException e) {
-            throw new WaystationException(
-                    Category.FATAL,
-                    "Cannot replay "
-                            + RestoreLog.in(directory)
-                            + " ("
-                            + e
-                            + "). Restore the backup again",
-                    e);
+            throw cannotReplay(directory, e);
         }
+    }
+
+    /** Reads the whole file first, so that no frame of a damaged one is applied. */
+    private static void verify(Path directory) {
+        try {
+            RestoreLog.read(directory, _ -> {});
+        } catch (EOFException | RuntimeException e) {
+            LOG.error("Cannot read {}: {}", RestoreLog.in(directory), e.toString());
+            throw new StoreDamagedException(
+                    Category.FATAL, RestoreLog.in(directory) + " is damaged");
+        } catch (IOException e) {
+            throw cannotReplay(directory, e);
+        }
+    }
+
+    private static WaystationException cannotReplay(Path directory, IOException cause) {
+        return new WaystationException(
+                Category.FATAL,
+                "Cannot replay %s (%s). Run 'waystation backup restore DIR --replace' again"
+                        .formatted(RestoreLog.in(directory), cause),
+                cause);
     }
 
     /**

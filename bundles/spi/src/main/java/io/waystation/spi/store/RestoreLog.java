@@ -19,13 +19,17 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * The file {@code restore-log} in a restored store: frames that the broker appends and applies
  * before it first uses the store. Not thread-safe.
  *
  * <p>Big-endian: version (int32, 1); for each frame 1 (int8), index and term (int64), kind (int8),
- * length (int32) and payload; finally 0 (int8).
+ * length (int32) and payload; finally 0 (int8) and the CRC-32C of all preceding bytes (int32).
+ * Earlier releases neither write nor read the checksum.
  */
 public final class RestoreLog {
     private static final String NAME = "restore-log";
@@ -43,9 +47,13 @@ public final class RestoreLog {
         DurableFiles.replace(
                 in(store),
                 file -> {
+                    CRC32C crc = new CRC32C();
                     DataOutputStream out =
                             new DataOutputStream(
-                                    new BufferedOutputStream(Channels.newOutputStream(file)));
+                                    new CheckedOutputStream(
+                                            new BufferedOutputStream(
+                                                    Channels.newOutputStream(file)),
+                                            crc));
                     out.writeInt(VERSION);
                     try {
                         source.accept(frame -> write(out, frame));
@@ -53,6 +61,7 @@ public final class RestoreLog {
                         throw new IOException(e.getMessage(), e);
                     }
                     out.writeBoolean(false);
+                    out.writeInt((int) crc.getValue());
                     out.flush();
                 });
     }
@@ -72,10 +81,15 @@ public final class RestoreLog {
         }
     }
 
-    /** Passes all frames to a visitor, in order. Fails at the end of a truncated file. */
+    /**
+     * Passes all frames to a visitor, in order. Fails at the end of a truncated or damaged file.
+     */
     public static void read(Path store, Consumer<LogFrame> visitor) throws IOException {
+        CRC32C crc = new CRC32C();
         try (DataInputStream in =
-                new DataInputStream(new BufferedInputStream(Files.newInputStream(in(store))))) {
+                new DataInputStream(
+                        new CheckedInputStream(
+                                new BufferedInputStream(Files.newInputStream(in(store))), crc))) {
             FormatVersion.check(in(store).toString(), in.readInt(), VERSION);
             while (in.readBoolean()) {
                 long index = in.readLong();
@@ -90,6 +104,13 @@ public final class RestoreLog {
                 in.readFully(payload);
                 visitor.accept(new LogFrame(index, term, kind, ByteBuffer.wrap(payload)));
             }
+            ByteBuffer expected =
+                    ByteBuffer.allocate(Integer.BYTES).putInt(0, (int) crc.getValue());
+            ByteBuffer rest = ByteBuffer.wrap(in.readNBytes(Integer.BYTES + 1));
+            Check.input(
+                    !rest.hasRemaining() || rest.equals(expected),
+                    "%s has a wrong checksum",
+                    in(store));
         }
     }
 }

@@ -95,4 +95,21 @@ GjuXyi1yQheX7Oa0NfbnG4SI07TyEst/Tnfvjw8r/pHoiR//oLubt8ZhIhsdpaU7Sg==
         Files.write(RestoreLog.in(directory), Arrays.copyOf(whole, whole.length - 1));
         assertThrows(IOException.class, () -> RestoreLog.read(directory, frames::add));
     }
+
+    @Test
+    void detectsEveryFlippedBitInARestoreLog() throws IOException {
+        LogFrame frame = new LogFrame(7, Term.of(1, 0, 0), FrameKind.NO_OP, ByteBuffer.allocate(0));
+        RestoreLog.write(directory, out -> out.accept(frame));
+        List<LogFrame> frames = new ArrayList<>();
+        RestoreLog.read(directory, frames::add);
+        assertEquals(List.of(frame), frames);
+
+        byte[] whole = Files.readAllBytes(RestoreLog.in(directory));
+        for (int bit = 0; bit < whole.length * Byte.SIZE; bit++) {
+            byte[] damaged = whole.clone();
+            damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            Files.write(RestoreLog.in(directory), damaged);
+            assertThrows(Exception.class, () -> RestoreLog.read(directory, _ -> {}), "bit " + bit);
+        }
+    }
 }

@@ -18,6 +18,14 @@ final class SiteAccidentsTest {
         run("stalled-primary", "SITES single: send 2500, stall a1, send 2500, recover");
     }
 
+    @Test
+    void damagedRestoreLogIsReportedWithItsRemedy() throws IOException {
+        run(
+                "restore-log",
+                "SITES single: back-up a1, send 2500, restore a 0, fail-over b, damage a1 JOURNAL"
+                        + " ZERO_PAGE 89, start a1 0, recover");
+    }
+
     private void run(String name, String scenario) throws IOException {
         try (ScenarioRunner runner = new ScenarioRunner(directory)) {
             runner.run(name, Scenario.parse(scenario));
