@@ -160,13 +160,17 @@ final class MirrorFetcher {
                         .isPresent();
     }
 
-    private void checkCompatible(SiteStatus own, SiteStatus source) {
+    static void checkFeatureLevel(SiteStatus own, SiteStatus source) {
         Check.input(
                 own.featureLevel() >= source.featureLevel(),
                 "The primary is at feature level %s and the mirror at level %s. Upgrade and"
-                        + " finalize the mirror site",
+                        + " finalize the mirror site with 'waystation cluster finalize-upgrade'",
                 source.featureLevel(),
                 own.featureLevel());
+    }
+
+    private void checkCompatible(SiteStatus own, SiteStatus source) {
+        checkFeatureLevel(own, source);
         Check.input(
                 own.committed().position() == 0
                         || (own.epoch().isLinked()

@@ -193,10 +193,11 @@ final class Seeding {
         Sighting primary = context.requirePeer();
         SiteStatus own = context.status();
         Check.input(
-                primary.status().epoch().logId() == own.epoch().logId()
-                        && primary.status().featureLevel() <= own.featureLevel(),
-                "Site %s has an unrelated log or a higher feature level",
-                primary.node().site());
+                primary.status().epoch().logId() == own.epoch().logId(),
+                "Site %s has an unrelated log. Check dr.nodes, or replace the mirror with %s",
+                primary.node().site(),
+                Advice.reseed(context.options().site(), context.name()));
+        MirrorFetcher.checkFeatureLevel(own, primary.status());
         return new SnapshotDownload(
                 context,
                 primary.remote(),

@@ -301,6 +301,10 @@ final class SimulatedOperator {
 
     private void recoverLink(boolean isWritable) throws Exception {
         JsonNode link = linkStatus("b");
+        if (link.path("detail").asText().contains("waystation cluster finalize-upgrade")) {
+            layout.sites().forEach(site -> command(site, "/cluster/finalize-upgrade", Map.of()));
+            return;
+        }
         if (mayFailOverToBlockedMirror && link.path("detail").asText().contains("fail over")) {
             mayFailOverToBlockedMirror = false;
             for (String node : layout.nodes(link.path("primary").asText())) {
