@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 final class DamagedNodeTest extends ClientTest {
     private static final int COUNT = 40;
     private static final int HIT = 17;
+    private static final int LMDB_HEADER_BYTES = 2 * 4096;
 
     private final MessageServer node = ServerKind.chosen().create(ServerSettings.defaults());
     private QueueRef queue = new QueueRef("", "", 0);
@@ -113,7 +114,9 @@ final class DamagedNodeTest extends ClientTest {
         for (String folder : List.of("segments", "state")) {
             Path file = fileWith(folder, "data.mdb");
             byte[] intact = Files.readAllBytes(file);
-            Files.write(file, Arrays.copyOf(intact, intact.length * 2 / 3));
+            // The state may end with free pages, and losing only those is no damage.
+            int kept = folder.equals("state") ? LMDB_HEADER_BYTES : intact.length * 2 / 3;
+            Files.write(file, Arrays.copyOf(intact, kept));
             refusesToStart(file);
             Files.write(file, intact);
         }
