@@ -6,6 +6,8 @@ import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.mastership.LogEnd;
+import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,9 @@ final class LocalLog {
     private long durableIndex;
     private int cuts;
     private boolean isAsked;
+
+    /** Where the log ended when this replica last began a term as master. */
+    private LogEnd beforeNewestTerm = LogEnd.EMPTY;
 
     /**
      * @param whenDurable called on any thread when {@link #durableIndex} has grown
@@ -80,11 +85,15 @@ final class LocalLog {
                 .anyMatch(frame -> frame != null && frame.kind() == FrameKind.RECORD);
     }
 
-    /** Store time of the last record; 0 without one. */
+    /** Store time of the last record; 0 without one, or if it is damaged. */
     long lastTimeMs() {
-        long index = log.indexOf(log.bounds().endPosition() - 1);
-        LogFrame last = index < 0 ? null : log.read(index);
-        return last == null ? 0 : BatchRecord.of(last.payload()).storeTimeMs();
+        try {
+            long index = log.indexOf(log.bounds().endPosition() - 1);
+            LogFrame last = index < 0 ? null : log.read(index);
+            return last == null ? 0 : BatchRecord.of(last.payload()).storeTimeMs();
+        } catch (StoreDamagedException recorded) {
+            return 0;
+        }
     }
 
     synchronized long durableIndex() {
@@ -107,6 +116,13 @@ final class LocalLog {
      */
     void append(List<LogFrame> frames) {
         log.append(frames);
+    }
+
+    /** Appends a master's first frames, as {@link #append} does. */
+    void beginTerm(List<LogFrame> frames) {
+        LogEnd before = LogEnd.of(log.bounds());
+        log.append(frames);
+        beforeNewestTerm = before;
     }
 
     /**
@@ -135,6 +151,7 @@ final class LocalLog {
     /** Forgets everything behind an index. */
     void cut(long lastIndexKept) {
         log.truncateSuffix(lastIndexKept);
+        beforeNewestTerm = LogEnd.EMPTY;
         synchronized (this) {
             cuts++;
             durableIndex = Math.min(durableIndex, lastIndexKept);
@@ -163,8 +180,16 @@ final class LocalLog {
         if (index == bounds.lastIndex()) {
             return bounds.lastTerm();
         }
-        LogFrame frame = log.read(index);
-        return frame != null ? frame.term() : index == 0 ? Term.NONE : null;
+        try {
+            LogFrame frame = log.read(index);
+            return frame != null ? frame.term() : index == 0 ? Term.NONE : null;
+        } catch (StoreDamagedException e) {
+            // A replica with the same log can thus follow a damaged master, and take over.
+            if (index == beforeNewestTerm.index()) {
+                return beforeNewestTerm.term();
+            }
+            throw e;
+        }
     }
 
     /**
@@ -174,8 +199,8 @@ final class LocalLog {
         LogBounds bounds = log.bounds();
         long low = bounds.firstIndex() - 1;
         long high = Math.min(limit, bounds.lastIndex());
-        while (low < high) {
-            long middle = (low + high + 1) >>> 1;
+        // The limit is the usual result, and is tried first so that no older frame is read.
+        for (long middle = high; low < high; middle = (low + high + 1) >>> 1) {
             Term there = termAt(middle);
             if (there == null || there.compareTo(term) <= 0) {
                 low = middle;

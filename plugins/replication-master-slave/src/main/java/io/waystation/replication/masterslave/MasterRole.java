@@ -179,7 +179,16 @@ final class MasterRole implements Role {
         }
         Follower follower = follower(from);
         if (message instanceof Hello hello) {
-            greeted(follower, hello);
+            try {
+                greeted(follower, hello);
+            } catch (StoreDamagedException e) {
+                // Stop, rather than drop the replicas that could take over without a loss.
+                boolean stops =
+                        !isRuling && inSync.contains(from) && hello.index() >= log.appliedIndex();
+                throw stops
+                        ? new StoreDamagedException(Category.FATAL, String.valueOf(e.getMessage()))
+                        : e;
+            }
         } else if (follower.isInSession(message.session())) {
             switch (message) {
                 case Follow follow when !follower.isFollowing() -> followed(follower, follow);

@@ -45,7 +45,7 @@ final class TermStart {
                                         FrameKind.RECORD,
                                         BatchBuilder.gap(start, timeMs).bytes()))
                         : List.of(first);
-        log.append(frames);
+        log.beginTerm(frames);
         return frames;
     }
 

@@ -222,6 +222,36 @@ class DamagedReplicaTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("full")
+    @Tag("recovery")
+    void anElectedReplicaWhoseLastRecordIsDamagedIsReplaced(boolean isAhead) throws Exception {
+        fill("async");
+        // All three stay in the in-sync set, as in a power cut.
+        ThreeBrokers.NODES.forEach(brokers.controller()::cut);
+        brokers.stop(N2);
+        brokers.stop(N3);
+        if (isAhead) {
+            try (RawClient client = new RawClient(brokers.broker(N1).endpoint())) {
+                assertEquals(ResponseCode.SUCCESS, client.send(TOPIC, "only on n1").code());
+            }
+        }
+        brokers.stop(N1);
+        flip(N1, MESSAGES - 1);
+        brokers.controller().grantHandOversTo(N2);
+
+        HostedGroup damaged = brokers.startHosted(N1);
+        brokers.start(N2);
+        brokers.start(N3);
+        if (isAhead) {
+            brokers.await("n1 to stop", () -> damaged.broker() == null);
+            brokers.endLease(N1, 0);
+        }
+
+        assertRepaired(N1);
+    }
+
+    @ParameterizedTest
     @CsvSource({"sync,journal", "raft,journal", "sync,state", "async,replica-id"})
     @Tag("full")
     @Tag("recovery")
