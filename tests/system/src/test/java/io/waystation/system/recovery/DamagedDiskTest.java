@@ -125,12 +125,31 @@ final class DamagedDiskTest {
     private static void awaitRepair(ThreeNodes nodes, String node) throws Exception {
         Path retained = groups(nodes, node).resolve(GROUP + ".damaged-1");
         nodes.await("the rebuild of " + node, () -> Files.exists(retained));
+        awaitReplicationTo(nodes, node);
         nodes.cluster().awaitInSync(LIMIT);
         StringBuilder logs = new StringBuilder();
         for (String each : ThreeNodes.NAMES) {
             logs.append(Files.readString(nodes.home(each).resolve("log/waystation.log")));
         }
         assertTrue(logs.indexOf("REPLICA_DAMAGED: The replica on node " + node) >= 0);
+    }
+
+    /** An idle Raft leader counts the replaced member as in sync until the new one has joined. */
+    private static void awaitReplicationTo(ThreeNodes nodes, String node) throws Exception {
+        long before = nodes.cluster().awaitMasters(LIMIT).master(GROUP).orElseThrow().committed();
+        ProducerOptions options = ProducerOptions.group("P").timeoutMs((int) LIMIT.toMillis());
+        try (Waystation client = nodes.connect();
+                Producer producer = client.producer(options)) {
+            producer.send(Message.of("Probe", node));
+        }
+        nodes.await(
+                "a new message on " + node,
+                () ->
+                        nodes.cluster().status().replicas(GROUP).stream()
+                                .anyMatch(
+                                        replica ->
+                                                replica.node().equals(node)
+                                                        && replica.committed() > before));
     }
 
     private static Path groups(ThreeNodes nodes, String node) {
