@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -265,6 +266,10 @@ final class LogMembers implements AutoCloseable {
 
         @Nullable RaftMembers members() {
             return raft.members();
+        }
+
+        Set<NodeId> holdingAll() {
+            return raft.holding(store.log().bounds().lastIndex());
         }
 
         void change(RaftMembers members) {

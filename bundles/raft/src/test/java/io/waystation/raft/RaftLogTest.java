@@ -19,6 +19,7 @@ import io.waystation.spi.store.GroupStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -214,6 +215,27 @@ class RaftLogTest {
             assertTrue(tookMs < patient.electionTimeoutMs(), "took " + tookMs + " ms");
             members.network().heal(leader.id());
             awaitAll(members, acknowledged);
+        }
+    }
+
+    @Test
+    void anIdleLeaderCountsAReturningNodeOnlyIfItIsTheSameMember(@TempDir Path folder)
+            throws Exception {
+        try (LogMembers members = new LogMembers(folder, new RaftTimes(1500, 200, 600, 0))) {
+            members.write("last");
+            LogMember leader = members.leader();
+            NodeId follower =
+                    members.all().stream().filter(it -> it != leader).findFirst().get().id();
+            LogMembers.await(() -> leader.holdingAll().contains(follower));
+
+            members.close(follower);
+            members.open(follower);
+            LogMembers.await(() -> members.leader().holdingAll().contains(follower));
+
+            members.close(follower);
+            Files.move(folder.resolve(follower.value()), folder.resolve("replaced"));
+            members.join(new RaftMember(follower, 7));
+            assertFalse(members.leader().holdingAll().contains(follower));
         }
     }
 

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -52,6 +54,13 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
     private final AtomicLong lastNumber = new AtomicLong();
     private final TrimmedRequests trimmed = new TrimmedRequests();
+
+    /**
+     * Nodes that have accepted entries or a heartbeat since they connected. A node that returns as
+     * another member refuses both, and SOFAJRaft keeps its old index until something is written.
+     */
+    private final Set<NodeId> following = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile Watch watch = Watch.NOBODY;
     private volatile boolean isClosed;
@@ -151,13 +160,14 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
     }
 
     /**
-     * The index up to which a member has the log, as the leader knows; 0 while it cannot be reached
-     * or this member does not lead.
+     * The index up to which a member has the log, as the leader knows; 0 while it cannot be
+     * reached, has not followed since it connected, or this member does not lead.
      */
     public long heldBy(PeerId follower) {
         ReplicatorGroup feeding = replicators;
+        NodeId node = PeerIds.node(follower);
         ThreadId replicator =
-                feeding != null && isConnected(PeerIds.node(follower))
+                feeding != null && isConnected(node) && following.contains(node)
                         ? feeding.getReplicator(follower)
                         : null;
         // 0 before the follower has agreed where its log and the leader's are the same.
@@ -239,6 +249,10 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
             Envelope envelope = Envelope.decode(message);
             long number = envelope.number();
             if (envelope.isResponse()) {
+                if (envelope.message() instanceof AppendEntriesResponse append
+                        && append.getSuccess()) {
+                    following.add(from);
+                }
                 end(number, envelope.message(), null);
             } else {
                 requests.handle(
@@ -270,6 +284,7 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
 
     @Override
     public void disconnected(NodeId peer) {
+        following.remove(peer);
         requests.disconnected(peer);
         tell(() -> watch.lost(peer));
         calls.forEach(
