@@ -286,7 +286,7 @@ public final class GroupEngine {
 
     /** Returns the controls of this replica's part in replication. */
     public ReplicaControl control() {
-        return new ReplicaControl(participation, executor, commands);
+        return new ReplicaControl(participation, executor, commands, overlay);
     }
 
     /** Returns the gate that decides whether this site may write. */

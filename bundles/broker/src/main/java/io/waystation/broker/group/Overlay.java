@@ -86,6 +86,12 @@ final class Overlay {
         return store.queue(queue).minOffset();
     }
 
+    /** Returns the end of a queue, including the messages that are not applied yet. */
+    long nextOffset(long queue) {
+        QueueCursor cursor = cursors.get(queue);
+        return Math.max(store.queue(queue).nextOffset(), cursor == null ? 0 : cursor.next());
+    }
+
     /** The queues in which a consumer group may have an offset. */
     Set<Long> queuesWithOffset(String group) {
         Set<Long> queues = new HashSet<>(state.offsets(group).keySet());

@@ -33,6 +33,10 @@ final class QueueCursor {
         return true;
     }
 
+    long next() {
+        return next;
+    }
+
     long take() {
         return next++;
     }

@@ -19,11 +19,14 @@ public final class ReplicaControl {
     private final Participation participation;
     private final SerialExecutor executor;
     private final Posts posts;
+    private final Overlay overlay;
 
-    ReplicaControl(Participation participation, SerialExecutor executor, Posts posts) {
+    ReplicaControl(
+            Participation participation, SerialExecutor executor, Posts posts, Overlay overlay) {
         this.participation = participation;
         this.executor = executor;
         this.posts = posts;
+        this.overlay = overlay;
     }
 
     /** Whether the controller has responded to this replica since its store was opened. */
@@ -50,6 +53,14 @@ public final class ReplicaControl {
                     action.run();
                 },
                 refused);
+    }
+
+    /**
+     * Reports the end of a queue, including the messages that this master has not applied yet.
+     * Refused unless this replica is master.
+     */
+    public void proposedEnd(long queue, Reply<Long> reply) {
+        posts.post(() -> reply.done(overlay.nextOffset(queue)), reply::refused);
     }
 
     /** Returns how certain this replica's mastership is. Call it on the group's executor. */

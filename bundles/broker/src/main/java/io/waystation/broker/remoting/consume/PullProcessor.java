@@ -323,20 +323,32 @@ public final class PullProcessor {
         Hole hole = queue.holeFrom(from);
         // A slave can be behind the replica that the consumer has read from.
         if (from == max || (from > max && !context.engine().isMaster())) {
-            if (!hold(pull, from)) {
-                nothing(pull, from);
-            }
+            await(pull, from);
         } else if (hole != null && from >= hole.start()) {
             // Clients go on there at once; what they do about a moved offset takes them seconds.
             respond(pull, ResponseCode.PULL_RETRY_IMMEDIATELY, hole.end());
-        } else if (from < min || from > max) {
-            respond(pull, ResponseCode.PULL_OFFSET_MOVED, from < min ? min : max);
+        } else if (from < min) {
+            respond(pull, ResponseCode.PULL_OFFSET_MOVED, min);
+        } else if (from > max) {
+            new PullBeyondEnd(
+                            context,
+                            pull,
+                            from,
+                            () -> await(pull, from),
+                            end -> respond(pull, ResponseCode.PULL_OFFSET_MOVED, end))
+                    .check();
         } else if (pull.isAdmitted() || !pull.channel().flow().isCongested()) {
             respondFound(pull, from, max);
         } else if (!pull.channel()
                 .flow()
                 .defer(context.readers()::execute, () -> answer(pull.admitted(), from))) {
             busy(pull);
+        }
+    }
+
+    private void await(Pull pull, long from) {
+        if (!hold(pull, from)) {
+            nothing(pull, from);
         }
     }
 
