@@ -69,7 +69,8 @@ class RollingRestartTest {
         lagsAfterRestart = "n2";
         assertEquals(
                 "The upgrade stopped at node n2, which did not recover within 0 s. Group g1 has"
-                        + " replicas that are not in sync: n2.",
+                    + " replicas that are not in sync: n2. They catch up while their nodes run. If"
+                    + " a node is lost, run 'waystation broker-group remove-replica g1 NODE'.",
                 assertThrows(ManagementException.class, this::upgrade).getMessage());
         assertEquals(List.of("n2"), restarted);
         assertEquals(List.of("n3", "n1"), observe().interrupting());
