@@ -91,6 +91,9 @@ class DamagedReplicaTest {
     @Tag("recovery")
     void aZeroedLeafRaisesTheAlarmAndTheReplicaIsRebuilt(String strategy) throws Exception {
         fill(strategy);
+        // One flush can take all messages into one segment, which only a later flush seals.
+        brokers.await("the last message in a segment", () -> hasFlushedAll(N3));
+        sent.putAll(operator.send(TOPIC, "next", 1));
         brokers.await(
                 "a sealed segment",
                 () ->
@@ -110,6 +113,15 @@ class DamagedReplicaTest {
         }
         assertRepaired(N3);
         assertEquals(sent, consume());
+    }
+
+    private boolean hasFlushedAll(NodeId node) throws IOException {
+        for (Path segment : brokers.segments(node)) {
+            if (indexOf(segment.resolve("data.mdb"), MESSAGES - 1) >= 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Follows the newest commit's root to its last leaf. */
@@ -311,15 +323,11 @@ class DamagedReplicaTest {
     private void flip(NodeId node, int message) throws IOException {
         brokers.await(
                 "the last message in a segment",
-                () -> {
-                    for (Path segment : brokers.segments(node)) {
-                        if (indexOf(segment.resolve("data.mdb"), MESSAGES - 1) >= 0) {
-                            return Files.exists(brokers.segments(node).getFirst().resolve("sealed"))
-                                    || brokers.segments(node).size() == 1;
-                        }
-                    }
-                    return false;
-                });
+                () ->
+                        hasFlushedAll(node)
+                                && (Files.exists(
+                                                brokers.segments(node).getFirst().resolve("sealed"))
+                                        || brokers.segments(node).size() == 1));
         for (Path segment : brokers.segments(node)) {
             Path file = segment.resolve("data.mdb");
             int at = indexOf(file, message);

@@ -117,6 +117,8 @@ class LostRetryTest {
                     assertEquals(ResponseCode.SYSTEM_ERROR, consumer.code(commit(20)));
                 }
             }
+            // A new master refuses writes until the controller has moved its position limit.
+            operator.send(TOPIC, "writable", 1);
             try (RawClient consumer = new RawClient(brokers.broker(n3).endpoint())) {
                 assertEquals(5, tools.puller("C").committed(QUEUE).orElseThrow());
                 assertEquals(ResponseCode.SUCCESS, consumer.code(commit(15)));
