@@ -61,6 +61,11 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
                 + " 'waystation client-user create', or run 'waystation client-user access-control"
                 + " off'";
 
+    private static final String RESTORED_USERS_DAMAGED =
+            "The client users of the restored backup are damaged, so this node refuses all clients."
+                    + " Unless another restored node imports them, run 'waystation backup restore"
+                    + " DIR --replace --settings' again";
+
     private final Path data;
     private final AccessMarker marker;
     private final Runnable startManagement;
@@ -68,7 +73,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     private final ClientAudit audit;
     private final PeriodicRefresh renewal = new PeriodicRefresh("client-access", this::renew);
     private volatile AccessRules rules;
-    private volatile boolean areUsersMissing;
+    private volatile Optional<String> lockout = Optional.empty();
     private volatile Optional<Credentials> own = Optional.empty();
 
     // Guarded by this:
@@ -114,7 +119,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         rules = use(copied);
         if (isRestoring(data)) {
             write(copied);
-        } else if (rules.isOn() && !areUsersMissing) {
+        } else if (rules.isOn() && lockout.isEmpty()) {
             marker.set();
         }
         original = isAlone ? () -> KeyValues.EMPTY : controller;
@@ -137,7 +142,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     @Override
     public Optional<String> lockout() {
-        return areUsersMissing ? Optional.of(USERS_MISSING) : Optional.empty();
+        return lockout;
     }
 
     @Override
@@ -183,7 +188,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     }
 
     private void renew() {
-        if (isAlone && areUsersMissing) {
+        if (isAlone && lockout.isPresent()) {
             // It has the original, and starts only on demand.
             startManagement.run();
         }
@@ -216,10 +221,11 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         // No command can remove the last user while access control is on.
         boolean areMissing =
                 StoredClientUsers.isOn(values) && StoredClientUsers.shown(values).isEmpty();
-        if (areMissing && !areUsersMissing) {
-            LOG.error(USERS_MISSING);
+        String reason = isRestoring(data) ? RESTORED_USERS_DAMAGED : USERS_MISSING;
+        if (areMissing && lockout.isEmpty()) {
+            LOG.error("{}", reason);
         }
-        areUsersMissing = areMissing;
+        lockout = areMissing ? Optional.of(reason) : Optional.empty();
         return StoredClientUsers.rules(values);
     }
 

@@ -182,7 +182,11 @@ public final class Management {
         RestoreOrder.lookBack(data, backups::restored);
         history = HistoryStore.open(data.resolve("management"));
         alarmSources =
-                Stream.of(backups.alarms(), shared.alarms(), history.alarms())
+                Stream.of(
+                                backups.alarms(),
+                                settingsBackup.alarms(),
+                                shared.alarms(),
+                                history.alarms())
                         .map(source -> context.registerService(NodeAlarmSource.class, source, null))
                         .toList();
         new NodeAgent(context).serve(nodeCalls);

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
 /** Reports each damaged management file for an hour after its last finding. Thread-safe. */
-final class DamageAlarms implements NodeAlarmSource {
+public final class DamageAlarms implements NodeAlarmSource {
     private static final Logger LOG = LoggerFactory.getLogger(DamageAlarms.class);
     private static final long DURATION_NS = TimeUnit.HOURS.toNanos(1);
 
@@ -22,9 +22,11 @@ final class DamageAlarms implements NodeAlarmSource {
     private final Map<Path, Finding> findings = new ConcurrentSkipListMap<>();
 
     /**
+     * Raises the alarm for a file, or extends it.
+     *
      * @param what continues a sentence that begins with the file, and says what is lost
      */
-    void raise(Path file, String what) {
+    public void raise(Path file, String what) {
         String message = file + " " + what + ". Check the disk.";
         ReplicaAlarm alarm =
                 new ReplicaAlarm("FILE_DAMAGED", String.valueOf(file.getFileName()), 0, message);

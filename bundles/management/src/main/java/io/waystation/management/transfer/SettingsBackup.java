@@ -6,9 +6,11 @@ import io.waystation.controller.ControllerView;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.state.Controller;
+import io.waystation.management.state.DamageAlarms;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupSettings;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 
 /**
  * Writes users and settings into a backup, and imports those of a restored one. Thread-safe;
@@ -46,6 +49,7 @@ public final class SettingsBackup {
     private final Optional<GroupRestore> groups;
     private final Path data;
     private final String passphraseFile;
+    private final DamageAlarms damage = new DamageAlarms();
     private String lastProblem = "";
 
     /**
@@ -141,10 +145,13 @@ public final class SettingsBackup {
     /** Imports the groups and settings that a restore has left, if any. Call it periodically. */
     public synchronized void importPending(Optional<ClusterId> cluster) {
         Path file = data.resolve(BackupSettings.PENDING);
+        Path groupsFile = data.resolve(RestoredGroup.PENDING);
         try {
-            boolean hasGroups =
-                    groups.isEmpty()
-                            || groups.get().createPending(data.resolve(RestoredGroup.PENDING));
+            if (awaitsReplacement(groupsFile, () -> RestoredGroup.read(groupsFile), cluster)
+                    || awaitsReplacement(file, () -> BackupSettings.read(file, ""), cluster)) {
+                return;
+            }
+            boolean hasGroups = groups.isEmpty() || groups.get().createPending(groupsFile);
             if (!hasGroups || Files.notExists(file)) {
                 return;
             }
@@ -165,6 +172,44 @@ public final class SettingsBackup {
                         e.getMessage());
             }
             lastProblem = e.toString();
+        }
+    }
+
+    /** Returns the alarms about damage to the files that a restore has left. */
+    public NodeAlarmSource alarms() {
+        return damage;
+    }
+
+    /**
+     * Returns whether a file is damaged and its content is still needed. Every restored node has
+     * the same files, so a damaged one is deleted once another node has completed the import.
+     */
+    private boolean awaitsReplacement(Path file, Callable<?> reader, Optional<ClusterId> cluster)
+            throws IOException {
+        if (Files.notExists(file) || isReadable(reader)) {
+            return false;
+        }
+        store.refreshIfPossible();
+        String importer = store.now().values().get(DOCUMENT_IMPORTED);
+        if (cluster.isPresent() && cluster.get().toString().equals(importer)) {
+            DurableFiles.delete(file);
+            damage.raise(file, "was damaged. Another node has imported its copy: nothing is lost");
+            return false;
+        }
+        damage.raise(
+                file,
+                "is damaged, so the restore is incomplete. Unless another restored node completes"
+                        + " it, run 'waystation backup restore DIR --replace --settings' again");
+        return true;
+    }
+
+    private static boolean isReadable(Callable<?> reader) {
+        try {
+            Object unused = reader.call();
+            return true;
+        } catch (Exception e) {
+            LOG.debug("A file of the restore is unreadable", e);
+            return false;
         }
     }
 

@@ -11,6 +11,7 @@ import io.waystation.management.state.H2Database;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.BackupSettings;
 
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
@@ -228,6 +229,16 @@ final class SecurityDurabilityTest {
         try (Node node = new Node(home)) {
             assertFalse(node.access.rules().isOn());
             assertEquals(Optional.empty(), node.access.lockout());
+        }
+    }
+
+    @Test
+    void damagedRestoredUsersRefuseClientsAndNameTheRestore() throws IOException {
+        Files.write(home.resolve("data").resolve(BackupSettings.PENDING), new byte[100]);
+
+        try (Node node = new Node(home)) {
+            String reason = node.access.lockout().orElseThrow();
+            assertTrue(reason.contains("backup restore DIR --replace --settings"), reason);
         }
     }
 

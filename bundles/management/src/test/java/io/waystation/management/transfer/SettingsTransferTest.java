@@ -3,6 +3,7 @@ package io.waystation.management.transfer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.management.Change;
@@ -10,11 +11,15 @@ import io.waystation.management.service.ConsoleSynchronizer;
 import io.waystation.management.state.H2Database;
 import io.waystation.management.state.KeyValueCache;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.store.BackupSettings;
+import io.waystation.spi.store.RestoredGroup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 
 /** Users and settings between two standalone sites, and through a backup. */
 final class SettingsTransferTest {
@@ -137,6 +143,25 @@ final class SettingsTransferTest {
         new SettingsBackup(b.store, Optional.empty(), b.data, "").importPending(Optional.empty());
         assertEquals(Map.of("account.ann", ADMIN), b.store.now().values());
         assertFalse(Files.exists(pending));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BackupSettings.PENDING, RestoredGroup.PENDING})
+    void aDamagedFileOfARestoreIsKeptUntilAnotherNodeHasImportedItsCopy(String name)
+            throws IOException {
+        ClusterId cluster = ClusterId.generate(new SplittableRandom(1));
+        Path file = Files.write(b.data.resolve(name), new byte[100]);
+        SettingsBackup backup = new SettingsBackup(b.store, Optional.empty(), b.data, "");
+
+        b.put("restored.configuration", "the cluster before the restore");
+        backup.importPending(Optional.of(cluster));
+        assertTrue(Files.exists(file));
+        assertTrue(backup.alarms().alarms().toString().contains("waystation backup restore"));
+
+        b.put("restored.configuration", cluster.toString());
+        backup.importPending(Optional.of(cluster));
+        assertFalse(Files.exists(file));
+        assertTrue(backup.alarms().alarms().toString().contains("nothing is lost"));
     }
 
     private void exchange(Site primary) {

@@ -33,6 +33,16 @@ final class ClusterAccidentsTest {
                         + " n2 0, start n3 0, send 2500, roll-back n1 0, start n1 0, recover");
     }
 
+    @Test
+    void restoredSettingsOfOneNodeAreDamagedBeforeTheImport() throws IOException {
+        run(
+                "damaged-restored-settings",
+                "restored-settings at byte",
+                "CLUSTER sync: back-up n3, send 2500, power-cut n, restore n 2, damage n1 JOURNAL"
+                        + " ZERO_PAGE 550, start n1 0, send 2500, start n2 0, send 2500, start n3"
+                        + " 3000, send 2500, recover");
+    }
+
     /**
      * @param event must occur, which shows that the accident had the intended effect
      */
