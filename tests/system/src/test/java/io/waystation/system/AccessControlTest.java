@@ -54,7 +54,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Client users of a node with access control, made and changed by its command line. */
+/** Tests a node with access control, whose client users are managed through the command line. */
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",
@@ -64,16 +64,16 @@ final class AccessControlTest extends ClientTest {
     private static final String PASSWORD = "correct horse 7";
     private static final int CONSOLE = FreePorts.row(1);
 
-    /** A message that its consumer gives back comes again after a second. */
-    private static final OwnServer SERVER =
-            new OwnServer(
+    /** The delay levels redeliver a failed message after one second. */
+    private static final DedicatedServer SERVER =
+            new DedicatedServer(
                     ServerSettings.defaults()
                             .with(
                                     List.of(
                                             "console.port=" + CONSOLE,
                                             "broker.delay.levels=1s 1s 1s 1s")));
 
-    /** As they were printed. */
+    /** The key file of the client user {@code shop}, as the command line printed it. */
     private static Path shop;
 
     private static Path administrator;
@@ -86,10 +86,10 @@ final class AccessControlTest extends ClientTest {
     }
 
     @BeforeAll
-    static void switchOn() throws Exception {
-        makeAdministrator();
+    static void enableAccessControl() throws Exception {
+        createAdministrator();
         shop =
-                user(
+                createUser(
                         "shop",
                         "--topic",
                         "T-*=PUB|SUB",
@@ -97,30 +97,30 @@ final class AccessControlTest extends ClientTest {
                         "T-secret*=DENY",
                         "--group",
                         "*=SUB");
-        administrator = user("boss", "--administrator");
+        administrator = createUser("boss", "--administrator");
         assertEquals(
                 "access control is on", command("access-control", "on").lines().findFirst().get());
     }
 
     @AfterAll
-    static void endServer() {
+    static void stopServer() {
         SERVER.close();
     }
 
-    private static void makeAdministrator() throws Exception {
+    private static void createAdministrator() throws Exception {
         Path code = SERVER.get().folder().resolve("data/setup-code");
         await().until(() -> Files.exists(code));
         String body =
                 "{\"code\": \"%s\", \"name\": \"admin\", \"password\": \"%s\"}"
                         .formatted(Files.readString(code).strip(), PASSWORD);
         try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpResponse<String> answer =
+            HttpResponse<String> response =
                     client.send(
                             HttpRequest.newBuilder(URI.create(console() + "/api/v1/set-up"))
                                     .POST(HttpRequest.BodyPublishers.ofString(body))
                                     .build(),
                             HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
-            assertEquals(200, answer.statusCode(), answer::body);
+            assertEquals(200, response.statusCode(), response::body);
         }
     }
 
@@ -128,10 +128,10 @@ final class AccessControlTest extends ClientTest {
         return "http://127.0.0.1:" + CONSOLE;
     }
 
-    /** Makes a client user, and keeps what is printed. */
-    private static Path user(String accessKey, String... rights) throws Exception {
+    /** Creates a client user and returns a file with the printed keys. */
+    private static Path createUser(String accessKey, String... permissions) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("create", accessKey));
-        arguments.addAll(List.of(rights));
+        arguments.addAll(List.of(permissions));
         return Files.writeString(
                 SERVER.get().folder().resolve(accessKey + ".keys"),
                 command(arguments.toArray(String[]::new)));
@@ -149,7 +149,7 @@ final class AccessControlTest extends ClientTest {
     }
 
     @EachClient
-    void whoHasTheRightKeysSendsAndReceives(ClientVersion version) {
+    void authorizedClientSendsAndReceives(ClientVersion version) {
         RocketClient client = connect(version, Identity.by(shop));
         client.producer("P-" + group).send(Outgoing.of(topic, "sent"));
         client.transactionProducer("P-" + group + "-t", message -> Outcome.COMMIT)
@@ -164,28 +164,29 @@ final class AccessControlTest extends ClientTest {
     }
 
     @EachClient
-    void whoHasNoOrOtherKeysIsRefused(ClientVersion version) throws Exception {
-        refuses("the request has no access key", connect(version), topic);
-        refuses("there is no client user thief", connect(version, stranger("thief")), topic);
-        refuses(
+    void refusesMissingOrWrongKeys(ClientVersion version) throws Exception {
+        assertSendRefused("the request has no access key", connect(version), topic);
+        assertSendRefused(
+                "there is no client user thief", connect(version, withWrongSecret("thief")), topic);
+        assertSendRefused(
                 "not signed with the secret key of client user shop",
-                connect(version, stranger("shop")),
+                connect(version, withWrongSecret("shop")),
                 topic);
-        refuses(
+        assertSendRefused(
                 "client user shop lacks PUB on topic T-secret",
                 connect(version, Identity.by(shop)),
                 "T-secret");
     }
 
-    /** Somebody who does not know the secret key of whom he says he is. */
-    private Identity stranger(String accessKey) throws IOException {
+    /** Returns an identity with the given access key and a wrong secret key. */
+    private Identity withWrongSecret(String accessKey) throws IOException {
         return Identity.by(
                 Files.writeString(
                         server().folder().resolve("stranger.keys"),
                         new Credentials(accessKey, "another-secret").text()));
     }
 
-    private void refuses(String text, RocketClient client, String to) {
+    private void assertSendRefused(String text, RocketClient client, String to) {
         ClientFailure failure =
                 assertThrows(
                         ClientFailure.class,
@@ -201,9 +202,9 @@ final class AccessControlTest extends ClientTest {
     }
 
     @EachVersion
-    void aPermissionHoldsFromWhenItIsGiven(ClientVersion version) throws Exception {
+    void grantedPermissionAppliesToRunningConsumer(ClientVersion version) throws Exception {
         String name = "reader-" + version.name();
-        Path keys = user(name, "--topic", "T-*=SUB", "--group", group + "=DENY");
+        Path keys = createUser(name, "--topic", "T-*=SUB", "--group", group + "=DENY");
         connect(version, Identity.by(shop))
                 .producer("P-" + group)
                 .send(Outgoing.of(topic, "early"));
@@ -229,9 +230,9 @@ final class AccessControlTest extends ClientTest {
     }
 
     @Test
-    void itIsKeptThroughKill() {
+    void accessControlSurvivesKill() {
         killServer();
-        refuses("no access key", connect(ClientVersion.V5_5_0), topic);
+        assertSendRefused("no access key", connect(ClientVersion.V5_5_0), topic);
         assertTrue(
                 connect(ClientVersion.V5_5_0, Identity.by(shop))
                         .producer(group)
@@ -240,7 +241,7 @@ final class AccessControlTest extends ClientTest {
     }
 
     @EachVersion
-    void toolsTakeAnAdministratorsKeys(ClientVersion version) {
+    void mqadminRequiresAdministratorKeys(ClientVersion version) {
         String broker = server().brokerAddress();
         String[] status = {"brokerStatus", "-b", broker};
         String shown = mqadmin(connect(version, Identity.by(administrator)), status);
@@ -262,11 +263,11 @@ final class AccessControlTest extends ClientTest {
     }
 
     @Test
-    void ourOwnClientSigns() throws IOException {
+    void waystationClientSignsRequests() throws IOException {
         ClientOptions options = ClientOptions.of(server().nameServer());
-        try (Waystation nobody = Waystation.connect(options);
+        try (Waystation anonymous = Waystation.connect(options);
                 Producer producer =
-                        nobody.producer(io.waystation.client.ProducerOptions.group("P"))) {
+                        anonymous.producer(io.waystation.client.ProducerOptions.group("P"))) {
             WaystationException failure =
                     assertThrows(
                             WaystationException.class,
@@ -287,7 +288,7 @@ final class AccessControlTest extends ClientTest {
         }
     }
 
-    /** Its console asks brokers, and so do commands on its home. */
+    /** The node's console and commands run with {@code --home} also send requests to brokers. */
     @Test
     void theNodeItselfIsNotLockedOut() throws Exception {
         String home = server().folder().toString();

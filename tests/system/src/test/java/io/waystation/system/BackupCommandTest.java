@@ -41,23 +41,28 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The installed {@code backup} commands on a node that is written to, dies, and loses its data. */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder
+/**
+ * Tests the installed {@code backup} commands on a node that is under load, is killed and loses its
+ * data.
+ */
+@SuppressWarnings("NullAway.Init") // JUnit injects the temporary directory.
 final class BackupCommandTest extends ClientTest {
     private static final int BEFORE = 500;
     private static final int CONSUMED = 7;
 
-    /** In an offset message id the position is the last of its hexadecimal numbers. */
+    /**
+     * The number of trailing hexadecimal digits of an offset message id that hold the log position.
+     */
     private static final int POSITION_DIGITS = 16;
 
     private final MessageServer node = ServerKind.chosen().create(ServerSettings.defaults());
 
-    /** What was acknowledged: its position by its body. */
+    /** The log position of each acknowledged message, by body. */
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private Path backup;
-    private volatile boolean isOver;
+    private volatile boolean isStopped;
 
     @Override
     MessageServer server() {
@@ -67,39 +72,40 @@ final class BackupCommandTest extends ClientTest {
     @BeforeEach
     void start() {
         assumeTrue(ServerKind.chosen() == ServerKind.WAYSTATION, "commands of another server");
-        backup = folder.resolve("backup");
+        backup = directory.resolve("backup");
         node.start();
     }
 
     @AfterEach
-    void end() {
-        isOver = true;
+    void stop() {
+        isStopped = true;
         closeClients();
         node.close();
     }
 
     @Test
-    void restoresWhatWasThereWhenANodeLosesItsData() throws Exception {
+    void restoresMessagesAndOffsetsAfterDataLoss() throws Exception {
         Producer producer = connect(ClientVersion.V5_5_0).producer("P-" + group);
         QueueRef queue = send(producer, 0).queue();
         try (PullConsumer consumer = connect(ClientVersion.V4_9_8).pullConsumer(group)) {
             consumer.commit(queue, CONSUMED);
         }
-        Thread load = Thread.ofPlatform().start(() -> sendOn(producer));
+        Thread load = Thread.ofPlatform().start(() -> sendUntilStopped(producer));
         await().until(() -> acknowledged.size() > BEFORE);
         List<String> before = List.copyOf(acknowledged.keySet());
-        JsonNode made = json(run("backup", "create", "--to", backup.toString(), "--json")).get(0);
+        JsonNode created =
+                json(run("backup", "create", "--to", backup.toString(), "--json")).get(0);
         int during = acknowledged.size();
         await().until(() -> acknowledged.size() > during);
-        isOver = true;
+        isStopped = true;
         load.join();
-        assertEquals("DONE", made.get("state").asText(), made::toString);
+        assertEquals("DONE", created.get("state").asText(), created::toString);
 
         loseData();
         assertEquals(0, run("backup", "restore", backup.toString()).code());
         node.start();
         List<Received> restored = readAll();
-        long position = made.get("position").asLong();
+        long position = created.get("position").asLong();
         List<String> expected =
                 acknowledged.entrySet().stream()
                         .filter(sent -> sent.getValue() < position)
@@ -107,7 +113,7 @@ final class BackupCommandTest extends ClientTest {
                         .sorted()
                         .toList();
         assertEquals(expected, Reading.bodies(restored).stream().sorted().toList());
-        assertTrue(expected.containsAll(before), "what was acknowledged before it was begun");
+        assertTrue(expected.containsAll(before), "messages acknowledged before the backup");
         assertTrue(expected.size() < acknowledged.size(), "the node kept some data");
         try (PullConsumer consumer = connect(ClientVersion.V4_9_8).pullConsumer(group)) {
             assertEquals(CONSUMED, consumer.committed(queue));
@@ -120,29 +126,29 @@ final class BackupCommandTest extends ClientTest {
     @Test
     @Tag("full")
     @Tag("recovery")
-    void refusesWhatWouldDoHarm() throws Exception {
+    void refusesUnsafeBackupsAndRestores() throws Exception {
         Producer producer = connect(ClientVersion.V5_5_0).producer("P-" + group);
         send(producer, 0);
         String to = backup.toString();
         assertEquals(0, run("backup", "create", "--to", to).code());
-        assertSays(1, "is not empty", run("backup", "create", "--to", to));
-        assertSays(
+        assertFails(1, "is not empty", run("backup", "create", "--to", to));
+        assertFails(
                 1,
                 "no replica of group nowhere",
                 run("backup", "create", "--group", "nowhere", "--to", to + "2"));
-        assertSays(3, "A node is running in", run("backup", "restore", to, "--replace"));
+        assertFails(3, "A node is running in", run("backup", "restore", to, "--replace"));
         closeClients();
         node.stop();
 
-        assertSays(1, "holds data. Nothing was changed", run("backup", "restore", to));
+        assertFails(1, "holds data. Nothing was changed", run("backup", "restore", to));
         Outcome preview = run("backup", "restore", to, "--dry-run");
         assertEquals(0, preview.code(), preview::err);
         assertTrue(preview.err().contains("To be replaced: " + data()), preview::err);
-        assertSays(
+        assertFails(
                 1,
                 "ends at",
                 run("backup", "restore", to, "--replace", "--until", "2999-01-01T00:00:00Z"));
-        assertSays(
+        assertFails(
                 1,
                 "set broker.group there",
                 run("backup", "restore", to, "--replace", "-D", "broker.group=other"));
@@ -152,8 +158,8 @@ final class BackupCommandTest extends ClientTest {
         byte[] damaged = intact.clone();
         damaged[intact.length / 3] ^= 1;
         Files.write(file, damaged);
-        assertSays(1, file + " is corrupt", run("backup", "verify", to));
-        assertSays(1, "is corrupt", run("backup", "restore", to, "--replace"));
+        assertFails(1, file + " is corrupt", run("backup", "verify", to));
+        assertFails(1, "is corrupt", run("backup", "restore", to, "--replace"));
         Files.write(file, intact);
         assertEquals(0, run(Runbook.command("only replica is damaged", to)).code());
         node.start();
@@ -195,7 +201,7 @@ final class BackupCommandTest extends ClientTest {
     @Tag("recovery")
     void restoresToAPointInTimeAndThenAtARestart() throws Exception {
         Producer producer = connect(ClientVersion.V5_5_0).producer("P-" + group);
-        String base = folder.resolve("base").toString();
+        String base = directory.resolve("base").toString();
         send(producer, 0);
         json(run("backup", "create", "--to", base, "--json", "--timeout=120"));
         send(producer, 1);
@@ -220,7 +226,7 @@ final class BackupCommandTest extends ClientTest {
 
         closeClients();
         node.kill();
-        // The order that the console leaves for the next start.
+        // The console writes this file to request a restore at the next start.
         Files.writeString(node.folder().resolve("data/restore"), "folder = " + base + "\n");
         node.start();
         assertEquals(List.of("0"), Reading.bodies(readAll()));
@@ -235,8 +241,8 @@ final class BackupCommandTest extends ClientTest {
         return sent;
     }
 
-    private void sendOn(Producer producer) {
-        for (int i = 1; !isOver; i++) {
+    private void sendUntilStopped(Producer producer) {
+        for (int i = 1; !isStopped; i++) {
             send(producer, i);
         }
     }
@@ -275,9 +281,9 @@ final class BackupCommandTest extends ClientTest {
         return CommandLine.run("", all.toArray(String[]::new));
     }
 
-    private static void assertSays(int code, String what, Outcome outcome) {
+    private static void assertFails(int code, String message, Outcome outcome) {
         assertEquals(code, outcome.code(), outcome::toString);
-        assertTrue(outcome.err().contains(what), outcome::err);
+        assertTrue(outcome.err().contains(message), outcome::err);
         assertFalse(outcome.err().contains("\tat "), outcome::err);
     }
 

@@ -35,16 +35,19 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What the tests with clients have in common: a server, clients, fresh names. */
+/**
+ * Base class of tests that use RocketMQ clients. Provides a server, closes the clients after each
+ * test, and gives each test its own topic and group name.
+ */
 @ExtendWith(LogOnFailure.class)
 abstract class ClientTest {
     /**
-     * Guards against hanging alone. Clients look for their queues every 20 s, and what they have
-     * asked in vain on a busy machine they ask again in a later round.
+     * The timeout of each wait, which only detects hangs. It spans several rebalances, because
+     * clients rebalance every 20 s and repeat a failed request only in the next round.
      */
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /** Of a tool's exceptions. */
+    /** Matches the timeout exceptions that {@code mqadmin} prints. */
     private static final Pattern TOO_SLOW =
             Pattern.compile("Remoting(Timeout|TooMuchRequest)Exception");
 
@@ -78,7 +81,7 @@ abstract class ClientTest {
     }
 
     void closeClients() {
-        // All at a time: each waits for its threads.
+        // Each close waits for the client's threads, so the clients are closed in parallel.
         try (ExecutorService executor = Executors.newCachedThreadPool()) {
             CompletableFuture.allOf(
                             connected.stream()
@@ -89,41 +92,44 @@ abstract class ClientTest {
         connected.clear();
     }
 
-    /** The server of this test; the shared one unless a class has its own. */
+    /** Returns the shared server. A test class overrides this method to use a dedicated one. */
     MessageServer server() {
         return SharedServer.get();
     }
 
-    /** A client that is closed after the test. */
+    /** Connects a client that is closed after the test. */
     final RocketClient connect(ClientVersion version) {
         RocketClient client = version.connect(server().nameServer());
         connected.add(client);
         return client;
     }
 
-    /** The same for somebody who says who he is. */
+    /** Connects a client with credentials. The client is closed after the test. */
     final RocketClient connect(ClientVersion version, Identity identity) {
         RocketClient client = version.connect(server().nameServer(), identity);
         connected.add(client);
         return client;
     }
 
-    /** SIGKILL and restart. Clients are closed: nothing that they remember can help the server. */
+    /**
+     * Kills the server with SIGKILL and restarts it. Closes the clients first, so that their state
+     * cannot hide a loss on the server.
+     */
     final void killServer() {
         server().settle();
         closeClients();
         killServerUnderClients();
     }
 
-    /** SIGKILL and restart while the clients stay open. */
+    /** Kills the server with SIGKILL and restarts it while the clients stay open. */
     final void killServerUnderClients() {
         RESTARTS.killAndRestart(server());
     }
 
-    /** Makes the topic by a first message and returns a queue that has none. */
+    /** Creates the topic by sending one message, and returns a queue that is still empty. */
     final QueueRef emptyQueue(RocketClient client) {
         Producer producer = client.producer("P-empty-" + group);
-        QueueRef used = producer.send(Outgoing.of(topic, "makes the topic")).queue();
+        QueueRef used = producer.send(Outgoing.of(topic, "creates the topic")).queue();
         await().ignoreExceptions().until(() -> producer.queues(topic).size() > 1);
         return producer.queues(topic).stream()
                 .filter(queue -> !queue.equals(used))
@@ -131,7 +137,7 @@ abstract class ClientTest {
                 .orElseThrow();
     }
 
-    /** Sends messages with the numbers as bodies to one queue, one after the other. */
+    /** Sends {@code count} messages to one queue in order, with the numbers from 0 as bodies. */
     final void fill(RocketClient client, QueueRef queue, String tag, int count) {
         Producer producer = client.producer("P-fill-" + group);
         for (String body : numbers(0, count)) {
@@ -141,8 +147,8 @@ abstract class ClientTest {
     }
 
     /**
-     * What a command of the real {@code mqadmin} prints; typed again when the tool has given up on
-     * a busy machine, as it does after 3 to 5 s.
+     * Runs a command of RocketMQ's {@code mqadmin} and returns its output. Repeats the command if
+     * the tool times out, which it does after 3 to 5 s.
      */
     static String mqadmin(RocketClient client, String... command) {
         return await().until(
@@ -151,8 +157,8 @@ abstract class ClientTest {
     }
 
     /**
-     * Waits until the server has it that this group has consumed all of the topic. Clients commit
-     * without waiting for an answer: a message that a listener has had can still come again.
+     * Waits until the server reports no lag for the test's group and topic. Clients commit offsets
+     * without waiting for a response, so until then a consumed message can be redelivered.
      */
     final void awaitConsumed(RocketClient client, PushConsumer consumer) {
         Admin admin = client.admin();
@@ -164,7 +170,10 @@ abstract class ClientTest {
                         });
     }
 
-    /** Each queue is one member's, and each member has some. */
+    /**
+     * Returns whether each queue is assigned to exactly one consumer and both consumers have a
+     * queue.
+     */
     static boolean areShared(List<QueueRef> queues, PushConsumer one, PushConsumer two) {
         List<QueueRef> ofOne = one.assigned();
         List<QueueRef> ofTwo = two.assigned();
@@ -174,22 +183,24 @@ abstract class ClientTest {
     }
 
     /**
-     * Those that have come more than once from the same place. A body alone tells nothing: a client
-     * that loses its connection sends again what may be stored already.
+     * Returns the repeated deliveries of the same queue and offset. Equal bodies do not prove a
+     * redelivery, because a producer that loses its connection resends messages that may be stored.
      */
-    static List<Received> deliveredAgain(Collection<Received> received) {
+    static List<Received> redelivered(Collection<Received> received) {
         Set<String> places = new HashSet<>();
         return received.stream()
                 .filter(it -> !places.add(it.queue().id() + "@" + it.offset()))
                 .toList();
     }
 
-    /** The numbers from the first to before the last, as text. */
+    /**
+     * Returns the numbers from {@code first} (inclusive) to {@code last} (exclusive) as strings.
+     */
     static List<String> numbers(int first, int last) {
         return IntStream.range(first, last).mapToObj(Integer::toString).toList();
     }
 
     static ConditionFactory await() {
-        return Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20));
+        return Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20));
     }
 }

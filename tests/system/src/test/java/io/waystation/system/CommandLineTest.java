@@ -25,9 +25,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The installed command against a node: what scripts rely on. */
+/** Tests the output and exit codes of the installed command line, on which scripts rely. */
 final class CommandLineTest extends ClientTest {
-    private static final OwnServer WITH_CONSOLE = new OwnServer(ServerSettings.defaults());
+    private static final DedicatedServer WITH_CONSOLE =
+            new DedicatedServer(ServerSettings.defaults());
 
     @Override
     MessageServer server() {
@@ -40,16 +41,17 @@ final class CommandLineTest extends ClientTest {
     }
 
     @Test
-    void sendsReceivesFindsAndTellsProgress() throws Exception {
+    void sendsReceivesFindsAndReportsProgress() throws Exception {
         assertEquals(0, run("topic", "create", topic, "--queues", "2").code());
         JsonNode sent = json(run("send", topic, "body 1", "--key", "k", "--tag", "A", "--json"));
         Outcome lines = runProcess("body 2\nbody 3\n", "send", topic, "--ordering-key", "o");
         assertEquals(0, lines.code(), lines::err);
-        assertEquals(3, lines.out().lines().count(), "a head and two rows");
+        assertEquals(3, lines.out().lines().count(), "a header and two rows");
 
-        Outcome looked = runProcess("", "receive", topic);
-        List<String> stored = looked.out().lines().sorted().toList();
-        // What is not answered within half of --timeout is sent again.
+        Outcome browsed = runProcess("", "receive", topic);
+        List<String> stored = browsed.out().lines().sorted().toList();
+        // A send without a response within half of --timeout is retried, so duplicates are
+        // possible.
         assertEquals(List.of("body 1", "body 2", "body 3"), stored.stream().distinct().toList());
         Outcome tagged = runProcess("", "receive", topic, "--tags", "A", "--json");
         assertEquals("body 1", new ObjectMapper().readTree(tagged.out()).get("body").asText());
@@ -69,7 +71,7 @@ final class CommandLineTest extends ClientTest {
                         .get("recallHandle")
                         .asText();
         assertEquals(0, run("message", "recall", recallHandle).code());
-        assertEquals(1, run("message", "recall", recallHandle).code(), "it is gone");
+        assertEquals(1, run("message", "recall", recallHandle).code(), "already recalled");
         assertEquals(2, run("message", "recall", "nonsense").code());
 
         Outcome consumed =
@@ -111,7 +113,7 @@ final class CommandLineTest extends ClientTest {
     }
 
     @Test
-    void saysWhatIsWrongAndHowBadly() throws Exception {
+    void reportsErrorsWithMessageAndExitCode() throws Exception {
         Outcome noTopic = run("topic", "show", "nowhere");
         assertEquals(1, noTopic.code());
         assertTrue(noTopic.err().startsWith("waystation: "), noTopic::err);
@@ -130,7 +132,7 @@ final class CommandLineTest extends ClientTest {
             named = "server",
             matches = "rocketmq",
             disabledReason = "it goes through the node's console")
-    void makesATopicLocalFirstAndNoLonger() throws Exception {
+    void enablesAndDisablesLocalFirst() throws Exception {
         assertEquals(0, run("topic", "create", topic).code());
         assertTrue(isLocalFirstAfter("topic", "local-first", topic));
         assertFalse(isLocalFirstAfter("topic", "local-first", topic, "--off"));
@@ -160,7 +162,9 @@ final class CommandLineTest extends ClientTest {
         return CommandLine.runHere(withNameServer(arguments));
     }
 
-    /** For commands that use the standard streams directly. */
+    /**
+     * Runs a command in a separate process, for commands that use the standard streams directly.
+     */
     private Outcome runProcess(String input, String... arguments) throws Exception {
         return CommandLine.run(input, withNameServer(arguments));
     }

@@ -33,25 +33,25 @@ final class CompatibilityTableTest {
     @ValueSource(strings = {"docs/compatibility.md", "tests/features.md"})
     void everyRowHasItsTest(String page) throws IOException {
         Map<String, String> tests = tests();
-        List<String> wrong = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
         for (String row : Files.readAllLines(Locations.root().resolve(page))) {
             if (row.startsWith("| ") && !row.startsWith("| operation")) {
-                check(row, tests, wrong);
+                check(row, tests, problems);
             }
         }
-        assertEquals(List.of(), wrong);
+        assertEquals(List.of(), problems);
     }
 
-    private static void check(String row, Map<String, String> tests, List<String> wrong) {
+    private static void check(String row, Map<String, String> tests, List<String> problems) {
         String[] cells = row.substring(1, row.lastIndexOf('|')).split("\\|", -1);
         if (cells.length != COLUMNS) {
-            wrong.add("not " + COLUMNS + " columns: " + row);
+            problems.add("not " + COLUMNS + " columns: " + row);
             return;
         }
         String state = cells[STATE].strip().replaceAll("[:(].*", "").strip();
         boolean hasTest = TEST.matcher(cells[SHOWN_BY]).find();
         if (!STATES.contains(state) || (!hasTest && !state.equals("not"))) {
-            wrong.add("state '" + state + "' without a test: " + row);
+            problems.add("state '" + state + "' without a test: " + row);
         }
         TEST.matcher(row)
                 .results()
@@ -59,22 +59,25 @@ final class CompatibilityTableTest {
                         test ->
                                 !tests.getOrDefault(test.group(1), "")
                                         .contains(" " + test.group(2) + "("))
-                .forEach(test -> wrong.add("no such test: " + test.group()));
+                .forEach(test -> problems.add("no such test: " + test.group()));
     }
 
-    /** Test classes of all modules: simple name to text. */
+    /** Returns the source text of the test classes of all modules, by simple class name. */
     static Map<String, String> tests() throws IOException {
         Map<String, String> tests = new HashMap<>();
         for (String top : List.of("bundles", "plugins", "tests", "installer", "webapp")) {
-            Path folder = Locations.root().resolve(top);
-            if (Files.isDirectory(folder)) {
-                Files.walkFileTree(folder, new TestSources(tests));
+            Path directory = Locations.root().resolve(top);
+            if (Files.isDirectory(directory)) {
+                Files.walkFileTree(directory, new TestSources(tests));
             }
         }
         return tests;
     }
 
-    /** Passes what is built: the servers of other tests make and remove files there meanwhile. */
+    /**
+     * Collects test sources. Skips {@code target} directories, where the servers of other tests
+     * create and delete files concurrently.
+     */
     private static final class TestSources extends SimpleFileVisitor<Path> {
         private final Map<String, String> tests;
 
@@ -83,8 +86,8 @@ final class CompatibilityTableTest {
         }
 
         @Override
-        public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-            return folder.endsWith("target")
+        public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+            return directory.endsWith("target")
                     ? FileVisitResult.SKIP_SUBTREE
                     : FileVisitResult.CONTINUE;
         }

@@ -28,17 +28,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 
 /**
- * Where a group without offsets begins. The client's documentation: at the very beginning while a
- * queue's first message is still there, whatever is asked (so that a consumer that starts after its
- * first producer misses nothing); as asked once it has expired.
+ * Tests where a consumer group without committed offsets starts. As RocketMQ's client documents,
+ * the group starts at offset 0 while a queue still has its first message, regardless of the
+ * configured start position, so a consumer that starts after its producer misses nothing. The
+ * configured position applies once the first message has expired.
  */
 final class ConsumeFromWhereTest {
     private static final int COUNT = 40;
 
-    /** Body of messages that no test counts. */
-    private static final String LEFT = "left over";
+    /** The body of padding messages, which the consumers ignore. */
+    private static final String PADDING = "left over";
 
-    /** Topics with all their messages. */
+    /** Tests with topics that still have all their messages. */
     @Nested
     final class Young extends ClientTest {
 
@@ -72,14 +73,14 @@ final class ConsumeFromWhereTest {
         }
     }
 
-    /** Topics whose first messages have expired. */
+    /** Tests with topics whose first messages have expired. */
     @Nested
     final class Old extends ClientTest {
         private static final int FILLER_BYTES = 64 << 10;
         private static final int FILLERS = 80;
 
-        private static final OwnServer SMALL_FILES =
-                new OwnServer(ServerSettings.defaults().withoutConsole().withSmallFiles());
+        private static final DedicatedServer SMALL_FILES =
+                new DedicatedServer(ServerSettings.defaults().withoutConsole().withSmallFiles());
 
         @Override
         MessageServer server() {
@@ -87,41 +88,41 @@ final class ConsumeFromWhereTest {
         }
 
         @AfterAll
-        static void endServer() {
+        static void stopServer() {
             SMALL_FILES.close();
         }
 
         @EachClient
-        void groupsBeginAsAsked(ClientVersion version) {
+        void groupsStartAtConfiguredPosition(ClientVersion version) {
             RocketClient client = connect(version);
             Producer producer = client.producer("P-" + group);
-            letFirstMessagesExpire(client, producer);
+            expireFirstMessages(client, producer);
             Set<String> old = send(producer, topic, "old");
-            long second = secondAfterWhatIsStored(client, old);
+            long second = awaitSecondAfterStoreTime(client, old);
             Set<String> later = send(producer, topic, "later");
-            assertBeginAsAsked(client, producer, List.of(old, later), second);
+            assertConfiguredStartPositions(client, producer, List.of(old, later), second);
         }
 
         @EachClient
         @Tag("full")
         @Tag("clients")
-        void groupsBeginAsAskedAfterKill(ClientVersion version) {
+        void groupsStartAtConfiguredPositionAfterKill(ClientVersion version) {
             RocketClient before = connect(version);
             Producer firstProducer = before.producer("P-" + group);
-            letFirstMessagesExpire(before, firstProducer);
+            expireFirstMessages(before, firstProducer);
             Set<String> old = send(firstProducer, topic, "old");
-            long second = secondAfterWhatIsStored(before, old);
+            long second = awaitSecondAfterStoreTime(before, old);
             killServer();
 
             RocketClient client = connect(version);
             Producer producer = client.producer("P-" + group);
             Set<String> later = send(producer, topic, "later");
-            assertBeginAsAsked(client, producer, List.of(old, later), second);
+            assertConfiguredStartPositions(client, producer, List.of(old, later), second);
         }
 
-        private void assertBeginAsAsked(
+        private void assertConfiguredStartPositions(
                 RocketClient client, Producer producer, List<Set<String>> sent, long second) {
-            readable(client, sent.getLast());
+            awaitReadable(client, sent.getLast());
             Queue<String> fromFirst = start(client, PushOptions.of(group + "-F", topic));
             Queue<String> fromLast = start(client, last(group, topic));
             Queue<String> fromTime = start(client, atTime(group, topic, second));
@@ -131,9 +132,11 @@ final class ConsumeFromWhereTest {
             assertReceives(union(sent.getFirst(), sent.getLast(), newest), fromFirst);
         }
 
-        /** Sends to every queue until none has its first message any more. */
-        private void letFirstMessagesExpire(RocketClient client, Producer producer) {
-            producer.send(Outgoing.of(topic, "makes the topic"));
+        /**
+         * Writes to every queue and waits until retention has deleted the first message of each.
+         */
+        private void expireFirstMessages(RocketClient client, Producer producer) {
+            producer.send(Outgoing.of(topic, "creates the topic"));
             await().ignoreExceptions().until(() -> producer.queues(topic).size() == 4);
             List<QueueRef> queues = producer.queues(topic);
             PullConsumer consumer = client.pullConsumer("G-reader");
@@ -143,14 +146,14 @@ final class ConsumeFromWhereTest {
             for (int i = 0; i < FILLERS; i++) {
                 other.send(Outgoing.of(topic + "-filler", filler));
             }
-            // Only a queue that has a later message is known to have lost its first one.
-            queues.forEach(queue -> producer.send(Outgoing.of(topic, LEFT), queue));
+            // A queue's minimum offset advances only if the queue has a later message.
+            queues.forEach(queue -> producer.send(Outgoing.of(topic, PADDING), queue));
             server().expire(() -> queues.stream().allMatch(queue -> consumer.minOffset(queue) > 0));
         }
 
-        private long secondAfterWhatIsStored(RocketClient client, Set<String> bodies) {
+        private long awaitSecondAfterStoreTime(RocketClient client, Set<String> bodies) {
             long latest =
-                    readable(client, bodies).stream()
+                    awaitReadable(client, bodies).stream()
                             .mapToLong(Received::storedMs)
                             .max()
                             .orElseThrow();
@@ -159,7 +162,7 @@ final class ConsumeFromWhereTest {
             return second;
         }
 
-        private List<Received> readable(RocketClient client, Set<String> bodies) {
+        private List<Received> awaitReadable(RocketClient client, Set<String> bodies) {
             return await().until(
                             () -> Reading.topic(client, topic, 0),
                             found ->
@@ -178,12 +181,12 @@ final class ConsumeFromWhereTest {
         return PushOptions.of(group + "-T", topic).fromTimestamp(timestampMs);
     }
 
-    /** Starts a consumer and waits until it has found where to begin in every queue. */
+    /** Starts a consumer and waits until it has determined its start offset in every queue. */
     private static Queue<String> start(RocketClient client, PushOptions options) {
         Queue<String> received = new ConcurrentLinkedQueue<>();
         PushConsumer consumer =
                 client.pushConsumer(
-                        options, it -> it.body().equals(LEFT) || received.add(it.body()));
+                        options, it -> it.body().equals(PADDING) || received.add(it.body()));
         ClientTest.await().until(() -> consumer.assigned().size() == 4);
         return received;
     }

@@ -31,12 +31,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Damage to the files of a node that does not run: it says which file is hit and what to do,
- * changes nothing, and never serves what was not sent.
+ * Damages the files of a stopped node. The node must name the damaged file and the remedy, leave
+ * its data unchanged, and never serve a corrupt message.
  */
 final class DamagedNodeTest extends ClientTest {
     private static final int COUNT = 40;
-    private static final int HIT = 17;
+    private static final int DAMAGED_OFFSET = 17;
     private static final int LMDB_HEADER_BYTES = 2 * 4096;
 
     private final MessageServer node = ServerKind.chosen().create(ServerSettings.defaults());
@@ -59,7 +59,7 @@ final class DamagedNodeTest extends ClientTest {
     }
 
     @AfterEach
-    void end() {
+    void closeNode() {
         closeClients();
         node.close();
     }
@@ -76,14 +76,14 @@ final class DamagedNodeTest extends ClientTest {
         byte[] intact = Files.readAllBytes(journal);
 
         Files.write(journal, withFlippedBit(intact));
-        refusesToStart(journal);
+        assertRefusesToStart(journal);
         Files.write(journal, Arrays.copyOf(intact, intact.length / 2));
-        refusesToStart(journal);
+        assertRefusesToStart(journal);
 
         Files.write(journal, intact);
         node.start();
         assertEquals(bodies(0, COUNT), read(0));
-        sendsAndReads();
+        assertSendsAndReads();
     }
 
     @Test
@@ -97,49 +97,52 @@ final class DamagedNodeTest extends ClientTest {
         node.start();
         try (PullConsumer consumer = connect(ClientVersion.V5_5_0).pullConsumer(group)) {
             await().ignoreExceptions().until(() -> !consumer.queues(topic).isEmpty());
-            assertEquals(bodies(0, HIT), bodies(consumer.pull(queue, "*", 0, HIT)));
-            assertThrows(ClientFailure.class, () -> consumer.pull(queue, "*", HIT, 1));
+            assertEquals(
+                    bodies(0, DAMAGED_OFFSET),
+                    bodies(consumer.pull(queue, "*", 0, DAMAGED_OFFSET)));
+            assertThrows(ClientFailure.class, () -> consumer.pull(queue, "*", DAMAGED_OFFSET, 1));
         }
-        String told = "The log is damaged at position";
-        await().until(() -> node.logTail().contains(told));
-        assertEquals(bodies(HIT + 1, COUNT), read(HIT + 1));
-        sendsAndReads();
+        String expectedLog = "The log is damaged at position";
+        await().until(() -> node.logTail().contains(expectedLog));
+        assertEquals(bodies(DAMAGED_OFFSET + 1, COUNT), read(DAMAGED_OFFSET + 1));
+        assertSendsAndReads();
     }
 
     @Test
     @Tag("full")
     @Tag("recovery")
-    void refusesToStartOnACutSegmentOrState() throws IOException {
+    void refusesToStartOnATruncatedSegmentOrState() throws IOException {
         stop();
-        for (String folder : List.of("segments", "state")) {
-            Path file = fileWith(folder, "data.mdb");
+        for (String directory : List.of("segments", "state")) {
+            Path file = fileWith(directory, "data.mdb");
             byte[] intact = Files.readAllBytes(file);
-            // The state may end with free pages, and losing only those is no damage.
-            int kept = folder.equals("state") ? LMDB_HEADER_BYTES : intact.length * 2 / 3;
+            // The state file may end with free pages, whose loss is harmless, so only its header is
+            // kept.
+            int kept = directory.equals("state") ? LMDB_HEADER_BYTES : intact.length * 2 / 3;
             Files.write(file, Arrays.copyOf(intact, kept));
-            refusesToStart(file);
+            assertRefusesToStart(file);
             Files.write(file, intact);
         }
         node.start();
         assertEquals(bodies(0, COUNT), read(0));
-        sendsAndReads();
+        assertSendsAndReads();
     }
 
-    /** Everything is in LMDB then. */
+    /** Stops the node gracefully, which moves all records from the journal to LMDB. */
     private void stop() {
         closeClients();
         node.stop();
     }
 
-    private void refusesToStart(Path file) {
+    private void assertRefusesToStart(Path file) {
         IllegalStateException refused =
                 assertThrows(IllegalStateException.class, () -> node.start());
-        String said = String.valueOf(refused.getMessage());
-        assertTrue(said.contains(file.toString()), said);
-        assertTrue(said.contains("waystation backup restore"), said);
+        String message = String.valueOf(refused.getMessage());
+        assertTrue(message.contains(file.toString()), message);
+        assertTrue(message.contains("waystation backup restore"), message);
     }
 
-    private void sendsAndReads() {
+    private void assertSendsAndReads() {
         Producer producer = connect(ClientVersion.V5_5_0).producer("P-later-" + group);
         await().ignoreExceptions()
                 .until(() -> producer.send(Outgoing.of(topic, "later"), queue).ok());
@@ -164,10 +167,10 @@ final class DamagedNodeTest extends ClientTest {
                 .toList();
     }
 
-    /** The file of the store in whose bytes the message stands that is to be hit. */
-    private Path fileWith(String folder, String name) throws IOException {
+    /** Returns the first file below a store directory whose name starts with {@code name}. */
+    private Path fileWith(String directory, String name) throws IOException {
         Path store = node.folder().resolve("data/groups").resolve(node.brokerName());
-        try (Stream<Path> files = Files.walk(store.resolve(folder))) {
+        try (Stream<Path> files = Files.walk(store.resolve(directory))) {
             return files.filter(file -> file.getFileName().toString().startsWith(name))
                     .findFirst()
                     .orElseThrow();
@@ -175,7 +178,7 @@ final class DamagedNodeTest extends ClientTest {
     }
 
     private static byte[] withFlippedBit(byte[] intact) {
-        byte[] message = body(HIT).getBytes(StandardCharsets.UTF_8);
+        byte[] message = body(DAMAGED_OFFSET).getBytes(StandardCharsets.UTF_8);
         byte[] flipped = intact.clone();
         int hits = 0;
         for (int at = 0; at + message.length <= intact.length; at++) {

@@ -27,23 +27,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Messages that are to be delivered later: by a delay level, at a time, or not at all. */
+/** Tests delay levels, timer messages and the recall of timer messages. */
 final class DelayedDeliveryTest extends ClientTest {
     private static final int ONE_SECOND = 1;
     private static final int FIVE_SECONDS = 2;
     private static final long LEVEL_1_MS = 1_000;
     private static final long LEVEL_2_MS = 5_000;
 
-    /** Enough for a recall before, but not on every busy machine. */
+    /** The initial delay of a message that the test recalls before it is due. */
     private static final long SOON_MS = 3_000;
 
-    /** The same with a kill in between. */
+    /** The initial delay of a recalled message in the test that also kills the server. */
     private static final long AFTER_KILL_MS = 9_000;
 
-    private static final int ILLEGAL = 13;
-    private static final int OVER = 604;
+    private static final int MESSAGE_ILLEGAL = 13;
+    private static final int ILLEGAL_OPERATION = 604;
 
-    /** Clients that can send a message for a time of its own. */
+    /** Runs a test with each client that supports timer messages. */
     @Target(ElementType.METHOD)
     @Retention(RetentionPolicy.RUNTIME)
     @ParameterizedTest(name = "{0}")
@@ -91,7 +91,7 @@ final class DelayedDeliveryTest extends ClientTest {
         assertNotEarly(withBody(received, "due meanwhile"), sentMs + LEVEL_1_MS);
         assertNotEarly(withBody(received, "due later"), sentMs + LEVEL_2_MS);
         killServer();
-        assertEquals(2, awaitQueue(connect(version), queue, 2).size(), "not once more");
+        assertEquals(2, awaitQueue(connect(version), queue, 2).size(), "delivered again");
     }
 
     @EachClientWithTimers
@@ -121,13 +121,13 @@ final class DelayedDeliveryTest extends ClientTest {
         emptyQueue(client);
         Producer producer = client.producer("P-" + group);
         Recalled recalled = recallInTime(producer, SOON_MS);
-        assertOver(() -> producer.recall(topic, recalled.handle()));
+        assertRecallRefused(() -> producer.recall(topic, recalled.handle()));
         String other =
                 producer.sendRecallable(
                         Outgoing.of(topic, "delivered").deliveredAt(recalled.dueMs() + 1));
         await().ignoreExceptions().until(() -> bodies(client, 0).contains("delivered"));
         assertFalse(bodies(client, 0).contains(recalled.body()));
-        assertOver(() -> producer.recall(topic, other));
+        assertRecallRefused(() -> producer.recall(topic, other));
     }
 
     @EachClientWithTimers
@@ -153,10 +153,13 @@ final class DelayedDeliveryTest extends ClientTest {
         }
     }
 
-    /** A message that was taken back before it was due. */
+    /** A message that was recalled before it was due. */
     private record Recalled(String body, String handle, long dueMs) {}
 
-    /** Again with more time when the machine was so slow that the message was delivered before. */
+    /**
+     * Sends a timer message and recalls it. Doubles the delay and repeats if the message was
+     * delivered first.
+     */
     private Recalled recallInTime(Producer producer, long firstMs) {
         for (long afterMs = firstMs; ; afterMs *= 2) {
             String body = "recalled before " + afterMs + " ms";
@@ -166,14 +169,14 @@ final class DelayedDeliveryTest extends ClientTest {
                 assertFalse(producer.recall(topic, handle).isEmpty());
                 return new Recalled(body, handle, dueMs);
             } catch (ClientFailure late) {
-                assertEquals(OVER, late.code(), late::toString);
+                assertEquals(ILLEGAL_OPERATION, late.code(), late::toString);
                 assertTrue(System.currentTimeMillis() >= dueMs, "over before its time");
             }
         }
     }
 
-    private static void assertOver(Executable recall) {
-        assertEquals(OVER, assertThrows(ClientFailure.class, recall).code());
+    private static void assertRecallRefused(Executable recall) {
+        assertEquals(ILLEGAL_OPERATION, assertThrows(ClientFailure.class, recall).code());
     }
 
     @Test
@@ -184,7 +187,7 @@ final class DelayedDeliveryTest extends ClientTest {
                 assertThrows(
                         ClientFailure.class,
                         () -> producer.send(Outgoing.of(topic, "far").deliveredAt(farMs)));
-        assertEquals(ILLEGAL, failure.code());
+        assertEquals(MESSAGE_ILLEGAL, failure.code());
     }
 
     private Set<String> bodies(RocketClient client, int count) {

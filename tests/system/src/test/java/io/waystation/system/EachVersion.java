@@ -10,8 +10,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A test that is run with each client version, but not again with the binary header: for what takes
- * long and has no header of its own.
+ * Runs a test with each client version, but omits the variant with binary headers. Use it for slow
+ * tests that do not depend on the header encoding.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -16,13 +16,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Consumers that filter by an SQL92 expression over the messages' properties. */
+/** Tests consumers that filter messages with an SQL92 expression over their properties. */
 final class FilterTest extends ClientTest {
     private final Queue<String> received = new ConcurrentLinkedQueue<>();
 
     @EachClient
     @SharesRestart
-    void receivesOnlyWhatItsExpressionWants(ClientVersion version) {
+    void receivesOnlyMatchingMessages(ClientVersion version) {
         RocketClient client = connect(version);
         Producer producer = client.producer("P-" + group);
         send(producer, 0, 20);
@@ -34,18 +34,18 @@ final class FilterTest extends ClientTest {
         await().until(() -> received.size() >= 7);
 
         killServerUnderClients();
-        await().ignoreExceptions().until(() -> sent(producer, 20));
+        await().ignoreExceptions().until(() -> sendOne(producer, 20));
         send(producer, 21, 33);
-        Set<String> wanted =
+        Set<String> expected =
                 Set.of("6", "8", "10", "12", "14", "16", "18", "20", "22", "24", "26", "28", "30");
-        await().until(() -> received.containsAll(wanted));
-        assertEquals(wanted, new TreeSet<>(received));
+        await().until(() -> received.containsAll(expected));
+        assertEquals(expected, new TreeSet<>(received));
     }
 
     @EachClient
-    void refusesAnExpressionThatItDoesNotUnderstand(ClientVersion version) {
+    void refusesAnInvalidExpression(ClientVersion version) {
         RocketClient client = connect(version);
-        client.producer("P-" + group).send(Outgoing.of(topic, "makes the topic"));
+        client.producer("P-" + group).send(Outgoing.of(topic, "creates the topic"));
         PushOptions options = PushOptions.of(group, topic).filteredBySql("price >");
         assertThrows(
                 ClientFailure.class, () -> client.pushConsumer(options, it -> received.add("")));
@@ -53,11 +53,11 @@ final class FilterTest extends ClientTest {
 
     private void send(Producer producer, int first, int end) {
         for (int i = first; i < end; i++) {
-            sent(producer, i);
+            sendOne(producer, i);
         }
     }
 
-    private boolean sent(Producer producer, int number) {
+    private boolean sendOne(Producer producer, int number) {
         Map<String, String> properties =
                 Map.of(
                         "price",

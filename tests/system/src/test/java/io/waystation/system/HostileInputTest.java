@@ -39,8 +39,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Bad input at the ports of a running node, a connection for each, while good clients go on: {@code
- * -Dseed=} repeats a run, {@code -Dhostile=} says how many connections.
+ * Sends invalid input to a node's ports, each on a new connection, while well-behaved clients send
+ * and receive. {@code -Dseed=} repeats a run, and {@code -Dhostile=} sets the number of
+ * connections.
  */
 @Tag("node")
 final class HostileInputTest extends ClientTest {
@@ -51,20 +52,22 @@ final class HostileInputTest extends ClientTest {
 
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
 
-    /** Connections after each collection. */
+    /**
+     * The number of connections opened after each garbage collection, so that Netty reports leaks.
+     */
     private static final int AFTER_GC = 10;
 
     private static final int GOOD_MIN = 100;
 
-    /** The tool gives up after 10 s otherwise. */
-    private static final String ATTACH_PATIENTLY = "-J-Dsun.tools.attach.attachTimeout=120000";
+    /** Raises the attach timeout of {@code jcmd}, which is 10 s by default. */
+    private static final String ATTACH_TIMEOUT_OPTION = "-J-Dsun.tools.attach.attachTimeout=120000";
 
-    /** Opened by a round, for the store and the good clients are at work. */
+    /** The number of files per round that the store and the well-behaved clients may open. */
     private static final int FILES_SLACK = 4;
 
-    /** A heap of one size, so that what grows is not the heap. */
-    private static final OwnServer WATCHED =
-            new OwnServer(
+    /** The heap has a fixed size, so that resizing it does not count as growth. */
+    private static final DedicatedServer SERVER =
+            new DedicatedServer(
                     ServerSettings.defaults()
                             .withoutConsole()
                             .withJvmFlags(
@@ -77,36 +80,36 @@ final class HostileInputTest extends ClientTest {
             Long.getLong("seed", ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
     private final RandomGenerator random =
             RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
-    private final List<String> wrong = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
 
     @Override
     MessageServer server() {
-        return WATCHED.get();
+        return SERVER.get();
     }
 
     @AfterAll
-    static void endServer() {
-        WATCHED.close();
+    static void stopServer() {
+        SERVER.close();
     }
 
     @Test
-    void harmsNobodyElse() throws Exception {
+    void invalidInputDoesNotAffectOtherClients() throws Exception {
         assumeTrue(ServerKind.chosen() == ServerKind.WAYSTATION);
         int count =
                 Integer.getInteger("hostile", Boolean.getBoolean("waystation.full") ? 1500 : 300);
         System.out.println("hostile input: seed " + seed + ", connections " + count);
-        int ofRound = count / ROUNDS;
+        int perRound = count / ROUNDS;
         ProcessCost cost = new ProcessCost(server()::pids);
-        try (Good older = new Good(ClientVersion.V4_9_8);
-                Good newer = new Good(ClientVersion.V5_5_0_BINARY)) {
-            attack(ofRound);
+        try (GoodClient older = new GoodClient(ClientVersion.V4_9_8);
+                GoodClient newer = new GoodClient(ClientVersion.V5_5_0_BINARY)) {
+            attack(perRound);
             long heapBytes = liveHeapBytes();
             long files = cost.openFiles();
             for (int round = 1; round < ROUNDS; round++) {
-                attack(ofRound);
+                attack(perRound);
                 long before = heapBytes;
                 heapBytes = liveHeapBytes();
-                double grownKiB = (heapBytes - before) / 1024.0 / ofRound;
+                double grownKiB = (heapBytes - before) / 1024.0 / perRound;
                 System.out.println("live heap grown by KiB a connection: " + grownKiB);
                 assertTrue(grownKiB < GROWTH_KIB_MAX, () -> grownKiB + " KiB, seed " + seed);
             }
@@ -115,7 +118,7 @@ final class HostileInputTest extends ClientTest {
             older.check();
             newer.check();
         }
-        assertEquals(List.of(), wrong, "seed " + seed);
+        assertEquals(List.of(), problems, "seed " + seed);
         checkLog(count);
     }
 
@@ -133,12 +136,12 @@ final class HostileInputTest extends ClientTest {
     private void check(BadInput input, RawConnection connection) {
         connection.write(input.bytes().array());
         if (input.mustClose() && !connection.isClosedByServer()) {
-            wrong.add(input.kind() + ": not closed");
+            problems.add(input.kind() + ": not closed");
         }
         if (!input.codes().isEmpty()) {
             OptionalInt code = connection.readCode();
             if (code.isEmpty() || !input.codes().contains(code.getAsInt())) {
-                wrong.add(input.kind() + ": answered with " + code);
+                problems.add(input.kind() + ": answered with " + code);
             }
         }
     }
@@ -151,7 +154,7 @@ final class HostileInputTest extends ClientTest {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         String pid = server().pids().getFirst().toString();
         Process histogram =
-                new ProcessBuilder(jcmd, ATTACH_PATIENTLY, pid, "GC.class_histogram").start();
+                new ProcessBuilder(jcmd, ATTACH_TIMEOUT_OPTION, pid, "GC.class_histogram").start();
         String output =
                 new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, histogram.waitFor(), output);
@@ -161,7 +164,10 @@ final class HostileInputTest extends ClientTest {
         return Long.parseLong(total.group(1));
     }
 
-    /** A line for each connection at the most, none of a leak, none of a fault of the node's. */
+    /**
+     * Asserts that the log has no leak report, no error, and at most about one warning per
+     * connection.
+     */
     private void checkLog(int count) throws IOException {
         List<String> lines = Files.readAllLines(server().folder().resolve("log/waystation.log"));
         assertEquals(List.of(), lines.stream().filter(line -> line.contains("LEAK")).toList());
@@ -170,30 +176,34 @@ final class HostileInputTest extends ClientTest {
         assertTrue(warnings > 0 && warnings <= count + 60L * (ROUNDS - 1), warnings + " lines");
     }
 
-    /** A client that sends and receives all the while; its first failure is kept. */
-    private final class Good implements AutoCloseable {
+    /**
+     * A well-behaved client that sends and receives continuously. It stops at its first failure and
+     * records it.
+     */
+    private final class GoodClient implements AutoCloseable {
         private final RocketClient client;
         private final Producer producer;
-        private final String own;
+        private final String ownTopic;
         private final Set<String> sent = ConcurrentHashMap.newKeySet();
         private final Set<String> received = ConcurrentHashMap.newKeySet();
         private final Collection<String> failures = new ConcurrentLinkedQueue<>();
         private final Thread thread;
-        private volatile boolean isEnded;
+        private volatile boolean isStopped;
 
-        Good(ClientVersion version) {
+        GoodClient(ClientVersion version) {
             client = connect(version);
-            own = topic + "-" + version.name();
-            producer = client.producer(ProducerOptions.of("P-" + own).retries(0));
-            producer.send(Outgoing.of(own, "first"));
-            client.pushConsumer(PushOptions.of("G-" + own, own), it -> received.add(it.body()));
+            ownTopic = topic + "-" + version.name();
+            producer = client.producer(ProducerOptions.of("P-" + ownTopic).retries(0));
+            producer.send(Outgoing.of(ownTopic, "first"));
+            client.pushConsumer(
+                    PushOptions.of("G-" + ownTopic, ownTopic), it -> received.add(it.body()));
             thread = Thread.ofPlatform().start(this::send);
         }
 
         private void send() {
-            for (int i = 0; !isEnded && failures.isEmpty(); i++) {
+            for (int i = 0; !isStopped && failures.isEmpty(); i++) {
                 try {
-                    producer.send(Outgoing.of(own, "good " + i));
+                    producer.send(Outgoing.of(ownTopic, "good " + i));
                     sent.add("good " + i);
                 } catch (RuntimeException failed) {
                     failures.add(failed.toString());
@@ -203,7 +213,7 @@ final class HostileInputTest extends ClientTest {
 
         void check() throws InterruptedException {
             await().until(() -> sent.size() >= GOOD_MIN || !failures.isEmpty());
-            isEnded = true;
+            isStopped = true;
             thread.join();
             assertEquals(List.of(), List.copyOf(failures), "seed " + seed);
             await().until(() -> received.containsAll(sent));
@@ -211,7 +221,7 @@ final class HostileInputTest extends ClientTest {
 
         @Override
         public void close() {
-            isEnded = true;
+            isStopped = true;
         }
     }
 }

@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The lite pull consumer, subscribed and assigned. */
+/** Tests the lite pull consumer, with subscribed topics and with assigned queues. */
 final class LitePullTest extends ClientTest {
     private static final int COUNT = 30;
     private static final long POLL_MS = 500;
 
-    /** Far longer than a move takes on a busy machine. */
-    private static final long MOVE_MS = 10_000;
+    /** The time to wait for messages after a seek before the seek is considered lost. */
+    private static final long SEEK_TIMEOUT_MS = 10_000;
 
     @EachClient
     void subscribedPollsEveryMessage(ClientVersion version) {
@@ -29,7 +29,7 @@ final class LitePullTest extends ClientTest {
         assertEquals(
                 numbers(0, COUNT),
                 Reading.bodies(polled).stream()
-                        .filter(body -> !body.equals("makes the topic"))
+                        .filter(body -> !body.equals("creates the topic"))
                         .toList());
     }
 
@@ -49,12 +49,13 @@ final class LitePullTest extends ClientTest {
         QueueRef queue = emptyQueue(client);
         fill(client, queue, "", COUNT);
         LiteConsumer consumer = client.assigned(group, List.of(queue), "*");
-        // The client may still hand out an answer that was under way while it moved.
+        // All messages are polled before the seek, because the client may still deliver a response
+        // that was in flight during a seek.
         assertEquals(numbers(0, COUNT), Reading.bodies(poll(consumer, COUNT)));
 
-        List<Received> fromTwenty = moveAndPoll(consumer, it -> it.seek(queue, 20), COUNT - 20);
+        List<Received> fromTwenty = seekAndPoll(consumer, it -> it.seek(queue, 20), COUNT - 20);
         assertEquals(numbers(20, COUNT), Reading.bodies(fromTwenty));
-        List<Received> again = moveAndPoll(consumer, it -> it.seekToBegin(queue), COUNT);
+        List<Received> again = seekAndPoll(consumer, it -> it.seekToBegin(queue), COUNT);
         assertEquals(numbers(0, COUNT), Reading.bodies(again));
         consumer.seekToEnd(queue);
         fill(client, queue, "", 3);
@@ -72,7 +73,7 @@ final class LitePullTest extends ClientTest {
     }
 
     @EachClient
-    void goesOnAtItsCommittedOffset(ClientVersion version) {
+    void resumesAtCommittedOffset(ClientVersion version) {
         RocketClient client = connect(version);
         QueueRef queue = emptyQueue(client);
         fill(client, queue, "", COUNT);
@@ -84,7 +85,7 @@ final class LitePullTest extends ClientTest {
 
     @EachVersion
     @SharesRestart
-    void goesOnAtItsCommittedOffsetAfterKill(ClientVersion version) {
+    void resumesAtCommittedOffsetAfterKill(ClientVersion version) {
         QueueRef queue = emptyQueue(connect(version));
         fill(connect(version), queue, "", COUNT);
         commitUpTo(connect(version), queue, 10);
@@ -93,7 +94,7 @@ final class LitePullTest extends ClientTest {
         RocketClient client = connect(version);
         LiteConsumer consumer = client.assigned(group, List.of(queue), "*");
         assertEquals(numbers(10, COUNT), Reading.bodies(poll(consumer, COUNT - 10)));
-        List<Received> fromFive = moveAndPoll(consumer, it -> it.seek(queue, 5), COUNT - 5);
+        List<Received> fromFive = seekAndPoll(consumer, it -> it.seek(queue, 5), COUNT - 5);
         assertEquals(numbers(5, COUNT), Reading.bodies(fromFive));
         fill(client, queue, "TagB", 5);
         LiteConsumer subscribed = client.subscribed("G-other-" + group, topic, "TagB");
@@ -103,7 +104,7 @@ final class LitePullTest extends ClientTest {
     private void commitUpTo(RocketClient client, QueueRef queue, long offset) {
         LiteConsumer consumer = client.assigned(group, List.of(queue), "*");
         poll(consumer, COUNT);
-        // The client sends it without waiting for an answer.
+        // The client commits without waiting for a response.
         PullConsumer tool = client.pullConsumer(group);
         await().until(
                         () -> {
@@ -115,23 +116,25 @@ final class LitePullTest extends ClientTest {
     }
 
     /**
-     * Moves the consumer and polls. It is moved again when nothing comes: the client forgets a move
-     * that meets the first steps of one of its pulls.
+     * Seeks and polls {@code count} messages. Repeats the seek if nothing arrives, because
+     * RocketMQ's client loses a seek that races with the start of one of its pulls.
      */
-    private static List<Received> moveAndPoll(
-            LiteConsumer consumer, Consumer<LiteConsumer> move, int count) {
+    private static List<Received> seekAndPoll(
+            LiteConsumer consumer, Consumer<LiteConsumer> seek, int count) {
         List<Received> all = new ArrayList<>();
         await().until(
                         () -> {
-                            move.accept(consumer);
-                            all.addAll(consumer.poll(MOVE_MS));
+                            seek.accept(consumer);
+                            all.addAll(consumer.poll(SEEK_TIMEOUT_MS));
                             return !all.isEmpty();
                         });
         all.addAll(poll(consumer, count - all.size()));
         return all;
     }
 
-    /** Polls until so many messages have come; in order of queue and offset. */
+    /**
+     * Polls until {@code count} messages have arrived, and returns them in the order of arrival.
+     */
     private static List<Received> poll(LiteConsumer consumer, int count) {
         List<Received> all = new ArrayList<>();
         await().until(

@@ -25,7 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The cluster on one machine, as its commands show it. */
+/** Tests the {@code local-cluster} commands, which run a cluster on one machine. */
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",
@@ -34,13 +34,13 @@ import java.util.List;
 @Tag("cluster")
 final class LocalClusterTest {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
 
     @BeforeEach
-    void makeFolder() throws Exception {
-        folder = ServerKind.WAYSTATION.emptyFolder();
+    void createDirectory() throws Exception {
+        directory = ServerKind.WAYSTATION.emptyFolder();
     }
 
     @AfterEach
@@ -59,32 +59,32 @@ final class LocalClusterTest {
                 ready);
         String nameServers = ready.substring(ready.indexOf('=') + 1);
         assertEquals(0, send(nameServers, "before").code());
-        JsonNode status = statusOfAll();
+        JsonNode status = awaitBothMasters();
         checkStatus(status);
         checkProfile(status.at("/nodes/0/pid").asText());
 
         assertEquals(0, cluster("kill", "n2").code());
         assertEquals(0, cluster("pause", "n1").code());
-        JsonNode harmed = status();
-        assertEquals("paused", harmed.at("/nodes/0/state").asText());
-        assertEquals("ended", harmed.at("/nodes/1/state").asText());
-        assertEquals("down", harmed.at("/nodes/1/replicas/0/role").asText());
+        JsonNode afterFaults = status();
+        assertEquals("paused", afterFaults.at("/nodes/0/state").asText());
+        assertEquals("ended", afterFaults.at("/nodes/1/state").asText());
+        assertEquals("down", afterFaults.at("/nodes/1/replicas/0/role").asText());
         Outcome again = cluster("kill", "n2");
         assertEquals(1, again.code());
         assertEquals("waystation: Node n2 is not running", again.err().strip());
         assertEquals(1, cluster("kill", "n9").code());
-        assertEquals(2, cluster("start", "--nodes", "3").code(), "there is one");
+        assertEquals(2, cluster("start", "--nodes", "3").code(), "the cluster already exists");
 
         assertEquals(0, cluster("resume", "n1").code());
         assertEquals(0, start("restart", "n2").code());
-        assertEquals(0, start("start").code(), "what runs already is left alone");
-        checkStatus(statusOfAll());
+        assertEquals(0, start("start").code(), "running nodes are not restarted");
+        checkStatus(awaitBothMasters());
         assertEquals(0, send(nameServers, "after").code());
 
         assertEquals(0, cluster("stop").code());
         status().get("nodes").forEach(node -> assertEquals("ended", node.get("state").asText()));
         Outcome nowhere =
-                CommandLine.run("", "local-cluster", "stop", "--dir", folder + "/nowhere");
+                CommandLine.run("", "local-cluster", "stop", "--dir", directory + "/nowhere");
         assertEquals(1, nowhere.code());
         assertTrue(nowhere.err().contains("No cluster in"), nowhere::err);
     }
@@ -105,12 +105,15 @@ final class LocalClusterTest {
         }
     }
 
-    /** SOFAJRaft takes the signal by which the JVM looks at threads, unless it has another. */
+    /**
+     * Asserts that JFR can sample the node's threads. SOFAJRaft installs a handler for the signal
+     * that the JVM uses to suspend threads, unless the JVM is configured to use another.
+     */
     private void checkProfile(String pid) throws Exception {
-        Path file = folder.resolve("profile.jfr");
+        Path file = directory.resolve("profile.jfr");
         diagnose(pid, "JFR.start", "name=profile", "settings=profile");
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(
                         () -> {
                             diagnose(pid, "JFR.dump", "name=profile", "filename=" + file);
@@ -139,10 +142,13 @@ final class LocalClusterTest {
                 "", "send", "T", body, "--nameserver", nameServers, "--timeout", "60");
     }
 
-    /** A node of a busy machine can take longer to answer than it is waited for. */
-    private JsonNode statusOfAll() {
+    /**
+     * Polls the status until both nodes report a master. A single status request can time out on a
+     * slow node.
+     */
+    private JsonNode awaitBothMasters() {
         return Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(
                         this::status,
                         status ->
@@ -156,7 +162,9 @@ final class LocalClusterTest {
         return new ObjectMapper().readTree(outcome.out());
     }
 
-    /** A command that waits until nodes are ready, for longer than it would by itself. */
+    /**
+     * Runs a command that waits for nodes to become ready, with a longer timeout than its default.
+     */
     private Outcome start(String command, String... more) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("--timeout", "300"));
         arguments.addAll(List.of(more));
@@ -165,7 +173,7 @@ final class LocalClusterTest {
 
     private Outcome cluster(String command, String... more) throws Exception {
         List<String> arguments =
-                new ArrayList<>(List.of("local-cluster", command, "--dir", folder.toString()));
+                new ArrayList<>(List.of("local-cluster", command, "--dir", directory.toString()));
         arguments.addAll(List.of(more));
         return CommandLine.run("", arguments.toArray(String[]::new));
     }

@@ -3,7 +3,7 @@ package io.waystation.system;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
-/** Hangs the end of the server's log on a failure. */
+/** Attaches the tail of the server's log to a test failure. */
 final class LogOnFailure implements TestExecutionExceptionHandler {
 
     @Override

@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Pulls that wait at the server for a message to come. */
+/** Tests long polling: the server holds a pull request until a message arrives. */
 final class LongPollingTest extends ClientTest {
     private static final Duration HELD = Duration.ofSeconds(1);
 
     /** After this time the server responds even if nothing has woken the pull. */
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(20);
 
-    /** So many pulls are woken, one after the other. */
+    /** The number of consecutive pulls that each test wakes. */
     private static final int WAKES = 2;
 
     @EachClient
@@ -87,13 +87,16 @@ final class LongPollingTest extends ClientTest {
     /** A response before the poll's timeout can only have been caused by the send. */
     private static Pulled awaitArrival(CompletableFuture<Pulled> waiting, long startNs)
             throws Exception {
-        Pulled pulled = waiting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        Pulled pulled = waiting.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         Duration held = Duration.ofNanos(System.nanoTime() - startNs);
         assertTrue(held.compareTo(POLL_TIMEOUT) < 0, () -> "the poll timed out after " + held);
         return pulled;
     }
 
-    /** A server may answer in between that there is nothing, or nothing of this tag. */
+    /**
+     * Pulls until messages are found. The server may first respond that there is no new or no
+     * matching message.
+     */
     private static Pulled pullUntilFound(
             PullConsumer consumer, QueueRef queue, String expression, long offset) {
         Pulled pulled = consumer.pullOrWait(queue, expression, offset, 32);

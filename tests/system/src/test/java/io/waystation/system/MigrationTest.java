@@ -33,8 +33,9 @@ final class MigrationTest {
             Locations.root().resolve("bundles/launcher/src/test/resources/rocketmq").toString();
 
     private final int consolePort = FreePorts.row(1);
-    private final OwnServer server =
-            new OwnServer(ServerSettings.defaults().with(List.of("console.port=" + consolePort)));
+    private final DedicatedServer server =
+            new DedicatedServer(
+                    ServerSettings.defaults().with(List.of("console.port=" + consolePort)));
 
     @AfterEach
     void stop() {

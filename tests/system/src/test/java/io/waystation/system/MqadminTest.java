@@ -29,12 +29,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The real {@code mqadmin} of each version: what an operator types, and what it prints. */
+/** Runs the commands of each version's {@code mqadmin} and checks their output. */
 final class MqadminTest extends ClientTest {
     private static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
     private static final String CLUSTER = "DefaultCluster";
 
-    /** Begins what a failed command prints. */
+    /** The text that marks the output of a failed command. */
     private static final String FAILED = "Exception: ";
 
     private final Queue<String> received = new ConcurrentLinkedQueue<>();
@@ -45,7 +45,7 @@ final class MqadminTest extends ClientTest {
         broker = server().brokerAddress();
     }
 
-    // --- cluster and broker
+    // Commands for the cluster and its brokers
 
     @EachVersion
     void clusterAndBroker(ClientVersion version) {
@@ -60,14 +60,14 @@ final class MqadminTest extends ClientTest {
                 "autoCreateTopicEnable");
         assertPrints(mqadmin(client, "getNamesrvConfig"), server().nameServer());
         if (version != ClientVersion.V4_9_8) {
-            // 4.x has no such command.
+            // RocketMQ 4.x has no haStatus command.
             assertPrints(mqadmin(client, "haStatus", "-b", broker), broker, "#SlaveNum");
         }
     }
 
-    /** The reference changes settings while it runs; a node's are in its configuration file. */
+    /** RocketMQ changes settings at run time. Waystation refuses and names its settings file. */
     @EachVersion
-    void settingsAreRefusedWithTheirPlace(ClientVersion version) {
+    void refusesSettingsChangeAndNamesTheFile(ClientVersion version) {
         if (ServerKind.chosen() == ServerKind.WAYSTATION) {
             RocketClient client = connect(version);
             assertTrue(
@@ -88,7 +88,7 @@ final class MqadminTest extends ClientTest {
     void writePermissionOfABroker(ClientVersion version) {
         RocketClient client = connect(version);
         Producer producer = client.producer(group);
-        producer.send(Outgoing.of(topic, "makes the topic"));
+        producer.send(Outgoing.of(topic, "creates the topic"));
         try {
             assertPrints(
                     mqadmin(client, "wipeWritePerm", "-b", server().brokerName()),
@@ -122,7 +122,7 @@ final class MqadminTest extends ClientTest {
         assertPrints(mqadmin(client, "updateOrderConf", "-t", topic, "-m", "delete"), "success");
     }
 
-    // --- topics and groups
+    // Commands for topics and consumer groups
 
     @EachVersion
     void topics(ClientVersion version) {
@@ -190,11 +190,11 @@ final class MqadminTest extends ClientTest {
                 "the group is still there");
     }
 
-    /** Commands of 5.5.0 alone. */
+    /** Only version 5.5.0 has these commands. */
     @Test
-    void listsOfTopicsAndGroups(@TempDir Path folder) throws IOException {
+    void listsOfTopicsAndGroups(@TempDir Path directory) throws IOException {
         RocketClient client = connect(ClientVersion.V5_5_0);
-        Path topics = folder.resolve("topics.json");
+        Path topics = directory.resolve("topics.json");
         Files.writeString(
                 topics,
                 """
@@ -210,7 +210,7 @@ final class MqadminTest extends ClientTest {
                 "\"writeQueueNums\":3");
         assertPrints(
                 mqadmin(client, "topicRoute", "-t", topic + "-b").replace(" ", ""), "\"perm\":4");
-        Path groups = folder.resolve("groups.json");
+        Path groups = directory.resolve("groups.json");
         Files.writeString(
                 groups,
                 """
@@ -226,7 +226,7 @@ final class MqadminTest extends ClientTest {
     }
 
     @EachVersion
-    void whatTheStoreNeverLeavesBehindIsCleanedAtOnce(ClientVersion version) {
+    void cleanupCommandsSucceed(ClientVersion version) {
         RocketClient client = connect(version);
         assertPrints(mqadmin(client, "cleanExpiredCQ", "-b", broker), "success");
         assertPrints(mqadmin(client, "cleanUnusedTopic", "-b", broker), "success");
@@ -234,7 +234,7 @@ final class MqadminTest extends ClientTest {
     }
 
     @EachClient
-    void keepsWhatClientsTrace(ClientVersion version) {
+    void storesMessageTraces(ClientVersion version) {
         RocketClient client = connect(version);
         Queue<String> received = new ConcurrentLinkedQueue<>();
         Producer producer = client.producer(ProducerOptions.of("P-" + group).traced());
@@ -250,7 +250,7 @@ final class MqadminTest extends ClientTest {
         assertTrue(mqadmin(client, "topicRoute", "-t", TRACE_TOPIC).contains("readQueueNums"));
     }
 
-    // --- who is connected, and how far they are
+    // Commands for client connections and consumer progress
 
     @EachVersion
     void connectionsAndProgress(ClientVersion version) {
@@ -279,7 +279,7 @@ final class MqadminTest extends ClientTest {
         assertTrue(received.stream().filter("once more"::equals).count() >= 2);
     }
 
-    // --- messages
+    // Commands for messages
 
     @EachVersion
     void messages(ClientVersion version) {
@@ -344,7 +344,10 @@ final class MqadminTest extends ClientTest {
                 "to be found");
     }
 
-    /** 5.x wants the topic, 4.x ends the whole program when it is told one. */
+    /**
+     * Runs {@code queryMsgById}. Version 5.x requires the topic option, whereas 4.x exits the JVM
+     * if it is given.
+     */
     private String byId(RocketClient client, ClientVersion version, Sent message, String... more) {
         List<String> command =
                 new ArrayList<>(List.of("queryMsgById", "-i", message.offsetMsgId()));
@@ -362,7 +365,7 @@ final class MqadminTest extends ClientTest {
         assertPrints(mqadmin(client, "checkMsgSendRT", "-t", topic, "-a", "3"), "Avg RT");
     }
 
-    // --- offsets
+    // Commands for consumer offsets
 
     @EachVersion
     void offsetsOfAGroupThatIsOffline(ClientVersion version) {
@@ -417,7 +420,10 @@ final class MqadminTest extends ClientTest {
         assertEquals(8, received.stream().distinct().count());
     }
 
-    /** A running consumer of messages that are there, which has had them all. */
+    /**
+     * Sends {@code count} messages, starts a consumer, and waits until it has committed all of
+     * them.
+     */
     private void consume(RocketClient client, int count) {
         Producer producer = client.producer("P-fill-" + group);
         for (String body : numbers(0, count)) {

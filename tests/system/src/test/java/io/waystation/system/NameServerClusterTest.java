@@ -34,12 +34,12 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three nodes whose name servers answer for all of them. */
+/** Tests three nodes, each of whose name servers serves the routes of all three. */
 @ExtendWith(LogOnFailure.class)
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",
-        disabledReason = "the reference's brokers register at each name server by themselves")
+        disabledReason = "RocketMQ's brokers register with each name server directly")
 @Tag("full")
 @Tag("cluster")
 final class NameServerClusterTest {
@@ -47,10 +47,10 @@ final class NameServerClusterTest {
     private static final int QUEUES = 4;
 
     /**
-     * An ended process is noticed by its sockets, and clients look for routes and queues every 20
-     * to 30 s; the rest is for a busy machine.
+     * The timeout of each wait. A killed node is detected when its sockets close, but clients
+     * refresh routes and rebalance only every 20 to 30 s.
      */
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private static final long INVISIBLE_MS = 60_000;
 
@@ -81,7 +81,7 @@ final class NameServerClusterTest {
     }
 
     @AfterAll
-    static void end() {
+    static void stop() {
         CLUSTER.forEach(MessageServer::close);
     }
 
@@ -94,7 +94,7 @@ final class NameServerClusterTest {
     @EnumSource(
             value = ClientVersion.class,
             names = {"V4_9_8", "V5_5_0"})
-    void anyOfThemCanDie(ClientVersion version) {
+    void routesSurviveTheLossOfANode(ClientVersion version) {
         String topic = "T-" + version.name();
         String group = "C-" + version.name();
         Admin second = admin(version, 1);
@@ -112,7 +112,7 @@ final class NameServerClusterTest {
         }
         CLUSTER.get(0).kill();
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> !groups(second).contains("group-0"));
         awaitGroups(third, Set.of("group-1", "group-2"));
@@ -129,13 +129,16 @@ final class NameServerClusterTest {
         connect(version, all)
                 .pushConsumer(
                         PushOptions.of(group, topic), message -> received.add(message.body()));
-        Awaitility.await().atMost(PATIENCE).until(() -> received.containsAll(new HashSet<>(sent)));
+        Awaitility.await().atMost(TIMEOUT).until(() -> received.containsAll(new HashSet<>(sent)));
         if (version != ClientVersion.V4_9_8) {
             popsFromAllGroups(connect(version, all), topic, Set.copyOf(sent));
         }
     }
 
-    /** Any of the brokers tells the consumer which queues it has, those of others among them. */
+    /**
+     * Consumes with POP. Any broker can return the consumer's assignment, which includes the queues
+     * of the other brokers.
+     */
     private static void popsFromAllGroups(RocketClient client, String topic, Set<String> sent) {
         Admin admin = client.admin();
         for (MessageServer node : CLUSTER) {
@@ -149,7 +152,7 @@ final class NameServerClusterTest {
         Set<String> popped = new ConcurrentSkipListSet<>();
         client.popConsumer(
                 PushOptions.of("C-pop", topic), INVISIBLE_MS, it -> popped.add(it.body()));
-        Awaitility.await().atMost(PATIENCE).until(() -> popped.containsAll(sent));
+        Awaitility.await().atMost(TIMEOUT).until(() -> popped.containsAll(sent));
     }
 
     private RocketClient connect(ClientVersion version, String nameServers) {
@@ -168,7 +171,7 @@ final class NameServerClusterTest {
 
     private static void awaitGroups(Admin admin, Set<String> expected) {
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> groups(admin).equals(expected));
     }

@@ -14,19 +14,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What the name server tells administrators' tools. */
+/** Tests the name server's responses to administration tools. */
 final class NameServerTest extends ClientTest {
     private static final int TOPIC_NOT_EXIST = 17;
     private static final int READ_WRITE = 6;
 
     @EachClient
-    void tellsTheRouteOfATopic(ClientVersion version) {
-        Admin admin = topicMade(version);
+    void returnsTheRouteOfATopic(ClientVersion version) {
+        Admin admin = createTopic(version);
         assertRoute(admin);
     }
 
     @EachClient
-    void tellsThatATopicIsUnknown(ClientVersion version) {
+    void reportsAnUnknownTopic(ClientVersion version) {
         Admin admin = connect(version).admin();
         ClientFailure failure = assertThrows(ClientFailure.class, () -> admin.route("T-nowhere"));
         assertEquals(TOPIC_NOT_EXIST, failure.code());
@@ -34,20 +34,20 @@ final class NameServerTest extends ClientTest {
 
     @EachClient
     void listsTopics(ClientVersion version) {
-        Admin admin = topicMade(version);
+        Admin admin = createTopic(version);
         assertTrue(admin.topics().contains(topic), () -> admin.topics().toString());
     }
 
     @EachClient
-    void tellsTheClustersBrokers(ClientVersion version) {
-        Admin admin = topicMade(version);
+    void listsTheClustersBrokers(ClientVersion version) {
+        Admin admin = createTopic(version);
         assertCluster(admin);
     }
 
     @EachVersion
     @SharesRestart
-    void tellsTheSameAfterKill(ClientVersion version) {
-        topicMade(version);
+    void returnsTheSameRoutesAfterKill(ClientVersion version) {
+        createTopic(version);
         killServer();
         Admin admin = connect(version).admin();
         await().ignoreExceptions().until(() -> admin.topics().contains(topic));
@@ -55,8 +55,8 @@ final class NameServerTest extends ClientTest {
         assertCluster(admin);
     }
 
-    private Admin topicMade(ClientVersion version) {
-        connect(version).producer(group).send(Outgoing.of(topic, "makes the topic"));
+    private Admin createTopic(ClientVersion version) {
+        connect(version).producer(group).send(Outgoing.of(topic, "creates the topic"));
         Admin admin = connect(version).admin();
         await().ignoreExceptions().until(() -> !admin.route(topic).queues().isEmpty());
         return admin;

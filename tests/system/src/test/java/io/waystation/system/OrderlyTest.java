@@ -21,10 +21,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Consumers that take one message of a queue after the other, under the queue's lock. */
+/** Tests orderly consumers, which lock a queue and consume its messages one at a time. */
 final class OrderlyTest extends ClientTest {
     private static final int COUNT = 40;
-    private static final Duration ROUND = Duration.ofSeconds(1);
+    private static final Duration REBALANCE_INTERVAL = Duration.ofSeconds(1);
 
     private final Queue<Received> received = new ConcurrentLinkedQueue<>();
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
@@ -77,7 +77,7 @@ final class OrderlyTest extends ClientTest {
     }
 
     @EachClient
-    void givesUpToTheDeadLettersPastTheLimit(ClientVersion version) {
+    void deadLettersAMessageAtTheRetryLimit(ClientVersion version) {
         RocketClient client = connect(version);
         QueueRef queue = emptyQueue(client);
         client.pushConsumer(
@@ -88,8 +88,8 @@ final class OrderlyTest extends ClientTest {
                 });
         fill(client, queue, "", 3);
         await().until(() -> bodies().contains("2"));
-        // Once more than the limit wants when the client does not hear in time that it was put
-        // aside.
+        // The client may exceed the retry limit if its request to dead-letter the message times
+        // out.
         List<String> numbers = bodies().stream().filter(this::isNumber).toList();
         assertEquals(List.of("0", "1", "2"), numbers.stream().distinct().toList());
         assertTrue(Collections.frequency(numbers, "1") >= 2, numbers::toString);
@@ -97,9 +97,12 @@ final class OrderlyTest extends ClientTest {
                 Set.of("1"), Set.copyOf(Reading.bodies(Reading.topic(client, "%DLQ%" + group, 1))));
     }
 
-    /** A member that has found a queue still locked looks again only after 20 s by itself. */
+    /**
+     * Triggers rebalances until the consumers share the queues. A consumer that finds a queue still
+     * locked would otherwise retry only after 20 s.
+     */
     private static void awaitShared(List<QueueRef> queues, PushConsumer one, PushConsumer two) {
-        await().pollInterval(ROUND)
+        await().pollInterval(REBALANCE_INTERVAL)
                 .until(
                         () -> {
                             one.rebalance();

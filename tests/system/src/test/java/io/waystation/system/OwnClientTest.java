@@ -55,18 +55,24 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** Our own client against a node, alone and beside the Apache clients. */
+/** Tests Waystation's client against a node, also in one consumer group with RocketMQ's clients. */
 final class OwnClientTest extends ClientTest {
     private static final int QUEUES = 4;
 
-    /** Longer than a slow test machine takes: what is sent again or popped again comes twice. */
-    private static final int PATIENT_MS = 120_000;
+    /**
+     * A timeout that never expires in a test, because a retried send or an expired POP would cause
+     * a duplicate.
+     */
+    private static final int LONG_TIMEOUT_MS = 120_000;
 
-    /** Of the first delay level. */
+    /** The delay of the first delay level. */
     private static final long DELAY_MS = 1_000;
 
-    /** It gives up no transaction, however long a test takes. */
-    private static final OwnServer SERVER = new OwnServer(TransactionTest.asksSoon(1_000));
+    /**
+     * The limit of transaction checks is so high that no transaction is discarded during a test.
+     */
+    private static final DedicatedServer SERVER =
+            new DedicatedServer(TransactionTest.frequentChecks(1_000));
 
     private final List<Waystation> clients = new ArrayList<>();
 
@@ -76,7 +82,7 @@ final class OwnClientTest extends ClientTest {
     }
 
     @AfterAll
-    static void endServer() {
+    static void stopServer() {
         SERVER.close();
     }
 
@@ -88,7 +94,7 @@ final class OwnClientTest extends ClientTest {
     @Test
     void sendsAndConsumesEverythingOnce() {
         Waystation client = ownClient();
-        makeTopic(client);
+        createTopic(client);
         Set<String> sent = send(client, 5_000);
         List<String> received = new CopyOnWriteArrayList<>();
         client.consumer(options(), message -> received.add(message.text()));
@@ -99,9 +105,9 @@ final class OwnClientTest extends ClientTest {
     }
 
     @Test
-    void goesOnWhereItStoppedAfterKill() {
+    void resumesConsumingAfterKill() {
         Waystation client = ownClient();
-        makeTopic(client);
+        createTopic(client);
         Set<String> before = send(client, 500);
         Set<String> first = ConcurrentHashMap.newKeySet();
         Consumer consumer = client.consumer(options(), message -> first.add(message.text()));
@@ -109,7 +115,7 @@ final class OwnClientTest extends ClientTest {
         consumer.close();
         killServer();
 
-        // The same client: it finds its way back by itself.
+        // The client stays open and must reconnect automatically.
         Set<String> second = ConcurrentHashMap.newKeySet();
         client.consumer(options(), message -> second.add(message.text()));
         Message last = Message.of(topic, "after");
@@ -119,9 +125,9 @@ final class OwnClientTest extends ClientTest {
     }
 
     @Test
-    void delayedMessagesComeWhenTheyAreDue() {
+    void deliversDelayedMessagesWhenDue() {
         Waystation client = ownClient();
-        makeTopic(client);
+        createTopic(client);
         Map<String, Long> receivedMs = new ConcurrentHashMap<>();
         client.consumer(
                 options(), message -> receivedMs.put(message.text(), System.currentTimeMillis()));
@@ -134,9 +140,9 @@ final class OwnClientTest extends ClientTest {
     }
 
     @Test
-    void takesADelayedMessageBackOnce() {
+    void recallsADelayedMessageOnce() {
         Waystation client = ownClient();
-        makeTopic(client);
+        createTopic(client);
         Producer producer = producer(client);
         long inAnHourMs = System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1);
         SendReceipt delayed =
@@ -152,7 +158,7 @@ final class OwnClientTest extends ClientTest {
     @EachClient
     void sharesAGroupWithTheOtherClient(ClientVersion version) {
         Waystation own = ownClient();
-        makeTopic(own);
+        createTopic(own);
         Set<String> mine = ConcurrentHashMap.newKeySet();
         Set<String> others = ConcurrentHashMap.newKeySet();
         PushConsumer other =
@@ -171,7 +177,7 @@ final class OwnClientTest extends ClientTest {
         all.addAll(others);
         assertEquals(sent, all);
         assertEquals(sent.size(), mine.size() + others.size(), "delivered to both");
-        assertFalse(mine.isEmpty() || others.isEmpty(), "one had nothing");
+        assertFalse(mine.isEmpty() || others.isEmpty(), "a consumer received nothing");
 
         consumer.close();
         await().until(() -> other.assigned().size() == QUEUES);
@@ -180,7 +186,7 @@ final class OwnClientTest extends ClientTest {
     @Test
     void keepsTheOrderOfAKeyFromSendToListener() {
         Waystation client = ownClient();
-        makeTopic(client);
+        createTopic(client);
         Producer producer = producer(client);
         List<CompletableFuture<SendReceipt>> sends = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
@@ -202,9 +208,9 @@ final class OwnClientTest extends ClientTest {
     }
 
     @Test
-    void endsTransactionsAsTheirProducerSaysAlsoAfterKill() {
+    void resolvesTransactionsBeforeAndAfterKill() {
         Waystation client = ownClient();
-        makeTopic(client);
+        createTopic(client);
         Queue<String> received = new ConcurrentLinkedQueue<>();
         client.consumer(options(), message -> received.add(message.text()));
         Outcomes before = new Outcomes(TransactionOutcome.UNKNOWN);
@@ -215,31 +221,34 @@ final class OwnClientTest extends ClientTest {
         }
         await().until(() -> received.contains("commit"));
         Set<String> open = Set.of("commit later", "roll back later");
-        await().until(() -> before.asked.containsAll(open));
+        await().until(() -> before.checked.containsAll(open));
         producer.close();
         killServer();
 
-        // This one sends nothing: the node learns of it by itself.
+        // The new producer sends no message, so it must register with the broker to receive checks.
         Outcomes after = new Outcomes(TransactionOutcome.COMMIT);
         ownClient().transactionalProducer(transactions(), after);
         await().until(() -> received.contains("commit later"));
-        await().until(() -> after.asked.contains("roll back later"));
+        await().until(() -> after.checked.contains("roll back later"));
         assertEquals(Set.of("commit", "commit later"), Set.copyOf(received));
-        assertEquals(open, Set.copyOf(before.asked));
+        assertEquals(open, Set.copyOf(before.checked));
         await().untilAsserted(() -> assertEquals(0, lag(client)));
     }
 
     private ProducerOptions transactions() {
-        return patient("P-" + group);
+        return withLongTimeout("P-" + group);
     }
 
-    /** What ends "later" is told when it is asked for, if it is known then. */
+    /**
+     * Leaves the transactions of bodies that end in "later" unresolved. A check resolves them,
+     * unless the listener was created with {@code UNKNOWN}.
+     */
     private static final class Outcomes implements TransactionListener {
-        private final Queue<String> asked = new ConcurrentLinkedQueue<>();
-        private final TransactionOutcome whenAsked;
+        private final Queue<String> checked = new ConcurrentLinkedQueue<>();
+        private final TransactionOutcome checkOutcome;
 
-        Outcomes(TransactionOutcome whenAsked) {
-            this.whenAsked = whenAsked;
+        Outcomes(TransactionOutcome checkOutcome) {
+            this.checkOutcome = checkOutcome;
         }
 
         @Override
@@ -250,8 +259,10 @@ final class OwnClientTest extends ClientTest {
 
         @Override
         public TransactionOutcome check(ReceivedMessage message) {
-            asked.add(message.text());
-            return whenAsked == TransactionOutcome.UNKNOWN ? whenAsked : outcome(message.text());
+            checked.add(message.text());
+            return checkOutcome == TransactionOutcome.UNKNOWN
+                    ? checkOutcome
+                    : outcome(message.text());
         }
 
         private static TransactionOutcome outcome(String text) {
@@ -264,17 +275,17 @@ final class OwnClientTest extends ClientTest {
     @Test
     void popsAcknowledgesAndRetriesThroughKill() {
         Waystation client = ownClient();
-        makeTopic(client);
+        createTopic(client);
         send(client, 60);
         PopConsumer consumer = client.popConsumer(popOptions());
         Map<String, PoppedMessage> popped = pop(consumer, numbers(0, 60));
         consumer.acknowledge(of(popped, "0"));
         consumer.acknowledge(of(popped, numbers(1, 30)));
-        PoppedMessage longer = consumer.changeInvisible(of(popped, "30"), 6L * PATIENT_MS);
+        PoppedMessage longer = consumer.changeInvisible(of(popped, "30"), 6L * LONG_TIMEOUT_MS);
         consumer.retry(of(popped, "31"), 0);
         killServer();
 
-        // Receipts outlive the node.
+        // POP receipts stay valid across the restart.
         consumer.acknowledge(longer);
         consumer.acknowledge(of(popped, numbers(32, 40)));
         of(popped, numbers(40, 60)).forEach(message -> consumer.retry(message, 0));
@@ -282,19 +293,19 @@ final class OwnClientTest extends ClientTest {
         open.add("31");
         Map<String, PoppedMessage> again = pop(consumer, open);
         again.values().forEach(it -> assertEquals(2, it.message().attempt(), it::toString));
-        WaystationException gone =
+        WaystationException staleReceipt =
                 assertThrows(
                         WaystationException.class, () -> consumer.acknowledge(of(popped, "50")));
-        assertEquals(Failure.NOT_FOUND, gone.failure());
+        assertEquals(Failure.NOT_FOUND, staleReceipt.failure());
         consumer.acknowledge(again.values());
         await().untilAsserted(() -> assertEquals(0, lag(client)));
         assertEquals(List.of(), consumer.pop(32, 0));
     }
 
     @Test
-    void popsOnlyWhatItsSubscriptionWants() {
+    void popsOnlyMatchingMessages() {
         Waystation client = ownClient();
-        makeTopic(client);
+        createTopic(client);
         Producer producer = producer(client);
         for (String body : numbers(0, 30)) {
             String tag = Integer.parseInt(body) % 3 == 0 ? "A" : "B";
@@ -309,9 +320,9 @@ final class OwnClientTest extends ClientTest {
                         PopOptions.group(group + "-sql")
                                 .subscribeSql(topic, "n >= 12 AND TAGS = 'B'")
                                 .startFrom(StartFrom.earliest()));
-        List<String> wanted =
+        List<String> matching =
                 numbers(12, 30).stream().filter(i -> Integer.parseInt(i) % 3 != 0).toList();
-        assertEquals(Set.copyOf(wanted), pop(byProperty, wanted).keySet());
+        assertEquals(Set.copyOf(matching), pop(byProperty, matching).keySet());
         assertEquals(List.of(), byTag.pop(32, 0));
         assertEquals(List.of(), byProperty.pop(32, 0));
     }
@@ -320,10 +331,10 @@ final class OwnClientTest extends ClientTest {
         return PopOptions.group(group)
                 .subscribe(topic)
                 .startFrom(StartFrom.earliest())
-                .invisibleMs(5 * PATIENT_MS);
+                .invisibleMs(5 * LONG_TIMEOUT_MS);
     }
 
-    /** Pops until it has them all; nothing may come twice. */
+    /** Pops until all expected bodies have arrived, and fails on a duplicate. */
     private static Map<String, PoppedMessage> pop(
             PopConsumer consumer, Collection<String> expected) {
         Map<String, PoppedMessage> popped = new HashMap<>();
@@ -347,10 +358,10 @@ final class OwnClientTest extends ClientTest {
     }
 
     @Test
-    void looksAfterTopicsGroupsAndMessages() {
+    void administersTopicsGroupsAndMessages() {
         Waystation client = ownClient();
         Admin admin = client.admin();
-        makeTopic(client);
+        createTopic(client);
         assertTrue(admin.topics().contains(topic));
         SendReceipt receipt = producer(client).send(Message.of(topic, "body").withKey("k"));
         assertEquals("body", admin.message(receipt.brokerMessageId()).text());
@@ -388,7 +399,7 @@ final class OwnClientTest extends ClientTest {
         return client;
     }
 
-    private void makeTopic(Waystation client) {
+    private void createTopic(Waystation client) {
         int perm = QueueData.PERM_READ | QueueData.PERM_WRITE;
         client.admin().putTopic(new TopicConfig(topic, QUEUES, QUEUES, perm, false));
     }
@@ -401,11 +412,13 @@ final class OwnClientTest extends ClientTest {
     }
 
     private static Producer producer(Waystation client) {
-        return client.producer(patient("P-own"));
+        return client.producer(withLongTimeout("P-own"));
     }
 
-    private static ProducerOptions patient(String group) {
-        return ProducerOptions.group(group).timeoutMs(PATIENT_MS).attemptTimeoutMs(PATIENT_MS);
+    private static ProducerOptions withLongTimeout(String group) {
+        return ProducerOptions.group(group)
+                .timeoutMs(LONG_TIMEOUT_MS)
+                .attemptTimeoutMs(LONG_TIMEOUT_MS);
     }
 
     private Set<String> send(Waystation client, int count) {

@@ -27,18 +27,23 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
-/** Push consumers that ask by POP: the server shares messages out, one by one. */
+/**
+ * Tests push consumers in POP mode, in which the server distributes individual messages among them.
+ */
 final class PopConsumerTest extends ClientTest {
     private static final int COUNT = 60;
     private static final long INVISIBLE_MS = 60_000;
 
-    /** What is open when the server is killed comes again after this. */
+    /**
+     * The invisibility time after which messages that are unacknowledged at the kill are
+     * redelivered.
+     */
     private static final long OPEN_MS = 15_000;
 
     private final Queue<Received> first = new ConcurrentLinkedQueue<>();
     private final Queue<Received> second = new ConcurrentLinkedQueue<>();
 
-    /** 4.x has no POP. */
+    /** Runs a test with each client that supports POP, which 4.x does not. */
     @Target(ElementType.METHOD)
     @Retention(RetentionPolicy.RUNTIME)
     @ParameterizedTest(name = "{0}")
@@ -48,21 +53,21 @@ final class PopConsumerTest extends ClientTest {
     @EachPopClient
     void membersShareEveryQueue(ClientVersion version) {
         RocketClient client = connect(version);
-        askByPop(client, 2);
+        createPopTopic(client, 2);
         client.popConsumer(options(), INVISIBLE_MS, first::add);
         client.popConsumer(options(), INVISIBLE_MS, second::add);
         awaitBothServed(client);
         Set<String> sent = send(client, "m");
         await().until(() -> bodies(first, second).containsAll(sent));
-        awaitSettled(client);
+        awaitAcknowledged(client);
         long received = Stream.concat(first.stream(), second.stream()).count();
-        assertEquals(bodies(first, second).size(), received, "something came twice");
+        assertEquals(bodies(first, second).size(), received, "a message was delivered twice");
     }
 
     @EachPopClient
-    void comesAgainWhenItsConsumerFails(ClientVersion version) {
+    void redeliversAfterConsumerFailure(ClientVersion version) {
         RocketClient client = connect(version);
-        askByPop(client, 1);
+        createPopTopic(client, 1);
         client.popConsumer(options(), INVISIBLE_MS, it -> first.add(it) && it.reconsumeTimes() > 0);
         client.producer("P-" + group).send(Outgoing.of(topic, "fails once").tagged("A"));
         await().until(() -> first.size() >= 2);
@@ -71,7 +76,7 @@ final class PopConsumerTest extends ClientTest {
         assertEquals("A", again.tags());
         assertEquals(topic, again.queue().topic());
         assertEquals(1, again.reconsumeTimes());
-        awaitSettled(client);
+        awaitAcknowledged(client);
         PullConsumer retries = client.pullConsumer(group);
         String retryTopic =
                 "%RETRY%"
@@ -88,9 +93,9 @@ final class PopConsumerTest extends ClientTest {
     }
 
     @EachPopClient
-    void goesOnWithReceiptsAfterKill(ClientVersion version) throws InterruptedException {
+    void redeliversOnlyUnacknowledgedAfterKill(ClientVersion version) throws InterruptedException {
         RocketClient client = connect(version);
-        askByPop(client, 1);
+        createPopTopic(client, 1);
         Set<String> settled = send(client, "done");
         Set<String> open = send(client, "open", 5);
         CountDownLatch killed = new CountDownLatch(1);
@@ -111,11 +116,14 @@ final class PopConsumerTest extends ClientTest {
                 second.stream()
                         .filter(it -> open.contains(it.body()))
                         .allMatch(it -> it.reconsumeTimes() >= 1),
-                "came before its time, or not from where it comes again");
-        awaitSettled(next);
+                "redelivered early, or not through the retry topic");
+        awaitAcknowledged(next);
     }
 
-    /** The handler's threads wait in the open messages. */
+    /**
+     * Returns whether the message is consumed. For a body that starts with "open", blocks until the
+     * server has been killed and returns false.
+     */
     private static boolean isDone(Received message, CountDownLatch killed) {
         if (message.body().startsWith("open")) {
             try {
@@ -132,7 +140,7 @@ final class PopConsumerTest extends ClientTest {
         return PushOptions.of(group, topic);
     }
 
-    private void askByPop(RocketClient client, int queues) {
+    private void createPopTopic(RocketClient client, int queues) {
         Admin admin = client.admin();
         admin.putTopic(server().brokerAddress(), topic, queues, 6);
         await().ignoreExceptions().until(() -> admin.topics().contains(topic));
@@ -162,8 +170,11 @@ final class PopConsumerTest extends ClientTest {
                         });
     }
 
-    /** Everything is acknowledged: tools see the group at the end. */
-    private void awaitSettled(RocketClient client) {
+    /**
+     * Waits until all messages are acknowledged, so that the committed offsets reach the queues'
+     * ends.
+     */
+    private void awaitAcknowledged(RocketClient client) {
         PullConsumer tool = client.pullConsumer(group);
         await().until(
                         () ->

@@ -13,7 +13,7 @@ import io.waystation.system.client.RocketClient;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The old pull consumer on one queue. */
+/** Tests RocketMQ's legacy pull consumer on one queue. */
 final class PullConsumerTest extends ClientTest {
     private static final int COUNT = 30;
 
@@ -36,7 +36,7 @@ final class PullConsumerTest extends ClientTest {
     }
 
     @EachClient
-    void sendsAReaderBehindTheEndBackToIt(ClientVersion version) {
+    void correctsAnOffsetBeyondTheEnd(ClientVersion version) {
         RocketClient client = connect(version);
         QueueRef queue = filledQueue(client, "");
         Pulled beyond = readable(client, queue, COUNT).pull(queue, "*", COUNT + 100, 5);
@@ -118,7 +118,7 @@ final class PullConsumerTest extends ClientTest {
         return queue;
     }
 
-    /** A consumer that can see so many messages in a queue. */
+    /** Creates a consumer and waits until it sees at least {@code count} messages in the queue. */
     private PullConsumer readable(RocketClient client, QueueRef queue, int count) {
         PullConsumer consumer = client.pullConsumer(group);
         await().ignoreExceptions()
@@ -129,7 +129,10 @@ final class PullConsumerTest extends ClientTest {
         return consumer;
     }
 
-    /** The server takes no offsets of a group before the consumer's first heartbeat. */
+    /**
+     * Commits an offset. Retries, because the server refuses a group's offsets until the consumer's
+     * first heartbeat.
+     */
     private static void commit(PullConsumer consumer, QueueRef queue, long offset) {
         await().ignoreExceptions()
                 .until(

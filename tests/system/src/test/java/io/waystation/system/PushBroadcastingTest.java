@@ -14,7 +14,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Push consumers that each get every message. */
+/** Tests push consumers in broadcasting mode, in which each consumer receives every message. */
 final class PushBroadcastingTest extends ClientTest {
     private static final int COUNT = 40;
 

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Push consumers that share a topic's queues. */
+/** Tests push consumers in clustering mode, in which a group's members share a topic's queues. */
 final class PushClusteringTest extends ClientTest {
     private static final int COUNT = 80;
 
@@ -49,12 +49,14 @@ final class PushClusteringTest extends ClientTest {
         Set<String> sent = send(producer, "shared");
         awaitReceived(sent);
         List<Received> all = Stream.concat(first.stream(), second.stream()).toList();
-        assertEquals(List.of(), deliveredAgain(of(sent, all)));
-        assertFalse(of(sent, first).isEmpty(), "the first had nothing");
-        assertFalse(of(sent, second).isEmpty(), "the second had nothing");
+        assertEquals(List.of(), redelivered(of(sent, all)));
+        assertFalse(of(sent, first).isEmpty(), "the first consumer received nothing");
+        assertFalse(of(sent, second).isEmpty(), "the second consumer received nothing");
     }
 
-    /** The broker's {@code MembershipTest} checks that it notifies the members at once. */
+    /**
+     * The broker's {@code MembershipTest} checks that members are notified of a change immediately.
+     */
     @EachVersion
     void queuesMoveWhenAMemberJoinsAndLeaves(ClientVersion version) {
         RocketClient client = connect(version);
@@ -72,7 +74,7 @@ final class PushClusteringTest extends ClientTest {
     }
 
     @EachVersion
-    void goesOnWhereTheGroupHasStopped(ClientVersion version) {
+    void resumesAtTheGroupsOffsets(ClientVersion version) {
         RocketClient client = connect(version);
         Producer producer = topicWithQueues(client);
         Set<String> before = send(producer, "before");
@@ -91,15 +93,15 @@ final class PushClusteringTest extends ClientTest {
             producer.send(Outgoing.of(topic, "Tag" + i % 3).tagged("Tag" + i % 3));
         }
         client.pushConsumer(options().filteredBy("Tag0 || Tag2"), first::add);
-        Set<String> wanted = Set.of("Tag0", "Tag2");
+        Set<String> expected = Set.of("Tag0", "Tag2");
         await().until(() -> first.size() >= 20);
-        assertEquals(wanted, bodies(first));
-        assertEquals(List.of(), deliveredAgain(first));
+        assertEquals(expected, bodies(first));
+        assertEquals(List.of(), redelivered(first));
     }
 
     @EachVersion
     @SharesRestart
-    void goesOnWhereTheGroupHasStoppedAfterKill(ClientVersion version) {
+    void resumesAtTheGroupsOffsetsAfterKill(ClientVersion version) {
         RocketClient client = connect(version);
         Set<String> before = send(topicWithQueues(client), "before");
         consumeAndStop(client, before);
@@ -111,14 +113,14 @@ final class PushClusteringTest extends ClientTest {
         PushConsumer one = next.pushConsumer(options(), first::add);
         PushConsumer two = next.pushConsumer(options(), second::add);
         awaitReceived(after);
-        assertEquals(List.of(), deliveredAgain(of(before, first)), "to the first");
+        assertEquals(List.of(), redelivered(of(before, first)), "delivered again to the first");
         assertEquals(List.of(), of(before, second), "delivered again to the second");
         awaitShared(producer.queues(topic), one, two);
     }
 
     @EachVersion
     @SharesRestart
-    void consumersGoOnByThemselvesWhenTheServerIsBackFromKill(ClientVersion version) {
+    void runningConsumersReconnectAfterKill(ClientVersion version) {
         RocketClient client = connect(version);
         Producer producer = topicWithQueues(client);
         PushConsumer one = client.pushConsumer(options(), first::add);

@@ -9,13 +9,16 @@ import io.waystation.system.client.RocketClient;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads topics from their first to their last message, apart from any consumer group's state. */
+/** Reads topics from their first to their last message, independently of committed offsets. */
 final class Reading {
     private static final int PULL_MAX = 32;
 
     private Reading() {}
 
-    /** Waits until a topic has so many messages and reads them all, queue by queue. */
+    /**
+     * Waits until a topic has at least {@code count} messages, and reads all of them queue by
+     * queue.
+     */
     static List<Received> topic(RocketClient client, String topic, int count) {
         try (PullConsumer consumer = client.pullConsumer("G-reader")) {
             ClientTest.await().ignoreExceptions().until(() -> count(consumer, topic) >= count);

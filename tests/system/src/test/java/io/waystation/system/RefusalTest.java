@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** What a server does not take: the answer's code, and that the next good request is served. */
+/** Tests the response codes of invalid requests, and that the next valid request is served. */
 final class RefusalTest extends ClientTest {
     private static final int SEND_V2 = 310;
     private static final int PULL = 11;
@@ -43,7 +43,7 @@ final class RefusalTest extends ClientTest {
     private static final int TOPIC_NOT_EXIST = 17;
     private static final int INVALID_PARAMETER = 29;
 
-    /** The client's own code for a topic without a queue to send to. */
+    /** The client-side error code for a topic without a writable queue. */
     private static final int NO_ROUTE = 10005;
 
     private static final int READ = 4;
@@ -57,7 +57,7 @@ final class RefusalTest extends ClientTest {
                                 ProducerOptions.of(group)
                                         .bytesMax(64 << 20)
                                         .compressOver(64 << 20));
-        producer.send(Outgoing.of(topic, "makes the topic"));
+        producer.send(Outgoing.of(topic, "creates the topic"));
         assertRefused(
                 MESSAGE_ILLEGAL,
                 () -> producer.send(Outgoing.of(topic, "x".repeat((4 << 20) + 1))));
@@ -67,7 +67,7 @@ final class RefusalTest extends ClientTest {
     @EachClient
     void refusesPropertiesOver32KiB(ClientVersion version) {
         Producer producer = connect(version).producer(group);
-        producer.send(Outgoing.of(topic, "makes the topic"));
+        producer.send(Outgoing.of(topic, "creates the topic"));
         Map<String, String> large = Map.of("large", "x".repeat(40_000));
         assertRefused(
                 MESSAGE_ILLEGAL, () -> producer.send(Outgoing.of(topic, "with much").with(large)));
@@ -96,7 +96,7 @@ final class RefusalTest extends ClientTest {
     }
 
     @EachClient
-    void refusesAQueueThatIsNotThere(ClientVersion version) {
+    void refusesAnUnknownQueue(ClientVersion version) {
         RocketClient client = connect(version);
         QueueRef queue = emptyQueue(client);
         Producer producer = client.producer(group);
@@ -123,7 +123,10 @@ final class RefusalTest extends ClientTest {
         assertTrue(client.producer(group + "-2").send(Outgoing.of(topic, "yes")).ok());
     }
 
-    /** The reference leaves this to the route alone. */
+    /**
+     * RocketMQ enforces the write permission only through the route, so the test does not apply to
+     * it.
+     */
     @EachClient
     void refusesToWriteWithoutPermission(ClientVersion version) {
         assumeTrue(ServerKind.chosen() == ServerKind.WAYSTATION);
@@ -138,11 +141,11 @@ final class RefusalTest extends ClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SCHEDULE_TOPIC_XXXX", "RMQ_SYS_TRANS_HALF_TOPIC"})
-    void refusesToWriteToItsOwnTopics(String own) {
+    void refusesToWriteToSystemTopics(String systemTopic) {
         try (RawConnection connection = RawConnection.open(server().brokerAddress())) {
-            Answer answer = connection.call(SEND_V2, sendTo(own), "body");
-            assertEquals(NO_PERMISSION, answer.code(), answer::toString);
-            assertFalse(answer.remark().isEmpty());
+            Answer response = connection.call(SEND_V2, sendTo(systemTopic), "body");
+            assertEquals(NO_PERMISSION, response.code(), response::toString);
+            assertFalse(response.remark().isEmpty());
         }
     }
 
@@ -158,9 +161,9 @@ final class RefusalTest extends ClientTest {
     @ValueSource(strings = {"bad$topic", "bad topic", "ümlaut"})
     void refusesIllegalTopicNames(String illegal) {
         try (RawConnection connection = RawConnection.open(server().brokerAddress())) {
-            Answer answer = connection.call(SEND_V2, sendTo(illegal), "body");
-            assertEquals(INVALID_PARAMETER, answer.code(), answer::toString);
-            assertFalse(answer.remark().isEmpty());
+            Answer response = connection.call(SEND_V2, sendTo(illegal), "body");
+            assertEquals(INVALID_PARAMETER, response.code(), response::toString);
+            assertFalse(response.remark().isEmpty());
             assertEquals(0, connection.call(SEND_V2, sendTo(topic), "body").code());
         }
     }
@@ -168,26 +171,26 @@ final class RefusalTest extends ClientTest {
     @Test
     void refusesTopicNamesOver127Characters() {
         try (RawConnection connection = RawConnection.open(server().brokerAddress())) {
-            Answer answer = connection.call(SEND_V2, sendTo("t".repeat(128)), "body");
-            assertEquals(INVALID_PARAMETER, answer.code(), answer::toString);
+            Answer response = connection.call(SEND_V2, sendTo("t".repeat(128)), "body");
+            assertEquals(INVALID_PARAMETER, response.code(), response::toString);
         }
     }
 
     @Test
-    void tellsAReaderThatATopicIsUnknown() {
+    void refusesAPullFromAnUnknownTopic() {
         try (RawConnection connection = RawConnection.open(server().brokerAddress())) {
-            Answer answer = connection.call(PULL, pullFrom("T-nowhere"), "");
-            assertEquals(TOPIC_NOT_EXIST, answer.code(), answer::toString);
-            assertTrue(answer.remark().contains("T-nowhere"), answer::toString);
+            Answer response = connection.call(PULL, pullFrom("T-nowhere"), "");
+            assertEquals(TOPIC_NOT_EXIST, response.code(), response::toString);
+            assertTrue(response.remark().contains("T-nowhere"), response::toString);
         }
     }
 
     @Test
-    void tellsThatACommandIsUnknown() {
+    void refusesAnUnknownRequestCode() {
         for (String address : new String[] {server().brokerAddress(), server().nameServer()}) {
             try (RawConnection connection = RawConnection.open(address)) {
-                Answer answer = connection.call(UNKNOWN_COMMAND, Map.of(), "");
-                assertEquals(NOT_SUPPORTED, answer.code(), answer::toString);
+                Answer response = connection.call(UNKNOWN_COMMAND, Map.of(), "");
+                assertEquals(NOT_SUPPORTED, response.code(), response::toString);
             }
         }
     }
@@ -197,7 +200,9 @@ final class RefusalTest extends ClientTest {
         assertEquals(code, failure.code(), failure::toString);
     }
 
-    /** Fields of a send in their one-letter form. */
+    /**
+     * Returns the header fields of a {@code SEND_MESSAGE_V2} request, which have one-letter names.
+     */
     private Map<String, String> sendTo(String to) {
         Map<String, String> fields = new HashMap<>();
         fields.put("a", group);

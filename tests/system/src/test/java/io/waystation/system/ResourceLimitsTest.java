@@ -47,15 +47,15 @@ final class ResourceLimitsTest extends ClientTest {
     private static final int CREATE_TOPIC = 17;
     private static final String LARGE_BODY = "x".repeat(128 << 10);
 
-    /** Enough of them to fill a journal file. */
+    /** The number of large messages that fills a journal file. */
     private static final int SENDS_PER_ROLL = 80;
 
     private static final ServerSettings SETTINGS =
             ServerSettings.defaults()
                     .with(List.of("store.journal.fileBytes=8388608"))
                     .startedBy(List.of("prlimit", "--nofile=1024"));
-    private static final OwnServer LIMITED =
-            new OwnServer(
+    private static final DedicatedServer LIMITED =
+            new DedicatedServer(
                     Boolean.getBoolean("waystation.full") ? SETTINGS : SETTINGS.withoutConsole());
 
     @Override
@@ -69,7 +69,7 @@ final class ResourceLimitsTest extends ClientTest {
     }
 
     @AfterAll
-    static void endServer() {
+    static void stopServer() {
         LIMITED.close();
     }
 
@@ -107,7 +107,7 @@ final class ResourceLimitsTest extends ClientTest {
                         new Socket(
                                 InetAddress.getLoopbackAddress(), Integer.parseInt(port.group(1)));
                 open.add(socket);
-                socket.setSoTimeout((int) PATIENCE.toMillis());
+                socket.setSoTimeout((int) TIMEOUT.toMillis());
                 // The first response shows that the console has started.
                 if (open.size() == 1) {
                     assertEquals('H', requestPage(socket));
@@ -116,7 +116,7 @@ final class ResourceLimitsTest extends ClientTest {
             open.getLast().setSoTimeout(2_000);
             assertThrows(SocketTimeoutException.class, () -> requestPage(open.getLast()));
             open.get(1).close();
-            open.getLast().setSoTimeout((int) PATIENCE.toMillis());
+            open.getLast().setSoTimeout((int) TIMEOUT.toMillis());
             assertEquals('H', open.getLast().getInputStream().read());
         } finally {
             for (Socket socket : open) {

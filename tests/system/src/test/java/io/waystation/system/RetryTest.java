@@ -19,7 +19,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Messages that a consumer fails on: they come again, later each time, and then no more. */
+/** Tests that a failed message is redelivered with growing delays and then dead-lettered. */
 final class RetryTest extends ClientTest {
     /** Level 3 is for the first retry, level 4 for the second. */
     private static final String LEVELS = "1s 1s 1s 2s 2s";
@@ -27,8 +27,8 @@ final class RetryTest extends ClientTest {
     private static final int FIRST_MS = 1_000;
     private static final int SECOND_MS = 2_000;
 
-    private static final OwnServer SERVER =
-            new OwnServer(
+    private static final DedicatedServer SERVER =
+            new DedicatedServer(
                     ServerSettings.defaults()
                             .with(
                                     ServerKind.chosen() == ServerKind.ROCKETMQ
@@ -36,7 +36,7 @@ final class RetryTest extends ClientTest {
                                             : List.of("broker.delay.levels=" + LEVELS))
                             .withoutConsole());
 
-    private final Queue<Received> tries = new ConcurrentLinkedQueue<>();
+    private final Queue<Received> deliveries = new ConcurrentLinkedQueue<>();
 
     @Override
     MessageServer server() {
@@ -44,39 +44,39 @@ final class RetryTest extends ClientTest {
     }
 
     @AfterAll
-    static void endServer() {
+    static void stopServer() {
         SERVER.close();
     }
 
     @EachClient
-    void comesLaterEachTimeAndThenToTheDeadLetters(ClientVersion version) {
+    void retriesWithBackoffAndThenDeadLetters(ClientVersion version) {
         RocketClient client = connect(version);
         assertTrue(
                 client.producer("P-" + group).send(Outgoing.of(topic, "fails").tagged("A")).ok());
         client.pushConsumer(
-                PushOptions.of(group, topic).retriedAtMost(2), message -> !tries.add(message));
+                PushOptions.of(group, topic).retriedAtMost(2), message -> !deliveries.add(message));
         String deadLetters = "%DLQ%" + group;
         List<Received> dead = Reading.topic(client, deadLetters, 1);
         assertEquals(Set.of("fails"), Set.copyOf(Reading.bodies(dead)));
-        List<Received> all = List.copyOf(tries);
+        List<Received> all = List.copyOf(deliveries);
         assertEquals(
                 List.of(0, 1, 2), all.stream().map(Received::reconsumeTimes).distinct().toList());
-        Received first = firstTry(all, 0);
-        Received second = firstTry(all, 1);
-        Received third = firstTry(all, 2);
+        Received first = firstDelivery(all, 0);
+        Received second = firstDelivery(all, 1);
+        Received third = firstDelivery(all, 2);
         assertTrue(second.storedMs() - first.storedMs() >= FIRST_MS, "first retry early");
         assertTrue(third.storedMs() - second.storedMs() >= SECOND_MS, "second early");
-        assertEquals(topic, third.queue().topic(), "as if it came from its own topic");
+        assertEquals(topic, third.queue().topic(), "a retry has the original topic");
         assertEquals(first.msgId(), dead.getFirst().msgId());
         assertEquals("A", dead.getFirst().tags());
         assertEquals(topic, dead.getFirst().properties().get("RETRY_TOPIC"));
     }
 
     /**
-     * A client that does not hear within 5 s that the server has put a message back sends it once
-     * more: then a try comes twice.
+     * Returns the first delivery with the given retry count. A count can occur twice, because the
+     * client resends the message if its send-back request times out after 5 s.
      */
-    private static Received firstTry(List<Received> all, int retries) {
+    private static Received firstDelivery(List<Received> all, int retries) {
         return all.stream()
                 .filter(message -> message.reconsumeTimes() == retries)
                 .findFirst()
@@ -84,12 +84,12 @@ final class RetryTest extends ClientTest {
     }
 
     @EachVersion
-    void comesAgainAfterKill(ClientVersion version) {
+    void retriesAndDeadLettersSurviveKill(ClientVersion version) {
         RocketClient client = connect(version);
         assertTrue(client.producer("P-" + group).send(Outgoing.of(topic, "fails")).ok());
         PushOptions options = PushOptions.of(group, topic).commitEveryMs(200);
-        client.pushConsumer(options, message -> !tries.add(message));
-        await().until(() -> tries.size() >= 2);
+        client.pushConsumer(options, message -> !deliveries.add(message));
+        await().until(() -> deliveries.size() >= 2);
         String deadLetters = "%DLQ%" + group + "-dead";
         client.pushConsumer(
                 PushOptions.of(group + "-dead", topic).retriedAtMost(0), message -> false);

@@ -35,7 +35,10 @@ final class RunbookTest {
         assertEquals(List.of(), untested);
     }
 
-    /** A command or option in the last column would escape the test above. */
+    /**
+     * A command or option in the table's last column would not be covered by {@link
+     * #aTestExecutesEachRow}.
+     */
     @Test
     void theDetailsNameNoFurtherCommand() throws IOException {
         try (Stream<String> lines = Files.lines(Locations.root().resolve("docs/recovery.md"))) {

@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.IntStream;
 
-/** The thinnest whole path: send, receive, kill -9, read back. */
+/** Tests the basic path end to end: send, receive, kill the server, and read the messages back. */
 final class SendAndReceiveTest extends ClientTest {
     private static final int COUNT = 50;
-    private static final int PAUSED_MS = 1500;
+    private static final int SEND_TIMEOUT_MS = 1500;
 
     @EachClient
     void deliversWhatWasSent(ClientVersion version) {
@@ -54,11 +54,11 @@ final class SendAndReceiveTest extends ClientTest {
     }
 
     @EachVersion
-    void goesOnAfterAPause(ClientVersion version) {
+    void resumesAfterAServerPause(ClientVersion version) {
         Producer producer =
                 connect(version)
-                        .producer(ProducerOptions.of(group).retries(0).timeoutMs(PAUSED_MS));
-        // A slow machine can take longer than so hasty a producer waits.
+                        .producer(ProducerOptions.of(group).retries(0).timeoutMs(SEND_TIMEOUT_MS));
+        // The first send can exceed this producer's short timeout.
         await().ignoreExceptions().until(() -> producer.send(Outgoing.of(topic, "before")).ok());
         server().pause();
         try {

@@ -23,22 +23,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Every form of sending: what is answered, and what is there afterwards. */
+/** Tests the response and the stored messages for every kind of send. */
 final class SendingTest extends ClientTest {
     private static final int COUNT = 40;
 
     @EachClient
-    void answersSynchronousSendsWithTheirPlace(ClientVersion version) {
+    void synchronousSendsReturnQueueAndOffset(ClientVersion version) {
         RocketClient client = connect(version);
         Map<String, Sent> sent = sendOneByOne(client.producer(group), "sync");
-        assertPlaces(sent, Reading.topic(client, topic, COUNT));
+        assertQueuesAndOffsets(sent, Reading.topic(client, topic, COUNT));
     }
 
     @EachClient
-    void answersAsynchronousSendsWithTheirPlace(ClientVersion version) {
+    void asynchronousSendsReturnQueueAndOffset(ClientVersion version) {
         RocketClient client = connect(version);
         Map<String, Sent> sent = sendAsynchronously(client.producer(group), "async");
-        assertPlaces(sent, Reading.topic(client, topic, COUNT));
+        assertQueuesAndOffsets(sent, Reading.topic(client, topic, COUNT));
     }
 
     @EachClient
@@ -63,7 +63,7 @@ final class SendingTest extends ClientTest {
         assertEquals(2 * COUNT, stored.size());
         assertEquals(first, runStartingWith(first.getFirst(), stored));
         assertEquals(second, runStartingWith(second.getFirst(), stored));
-        queues.values().forEach(SendingTest::assertNoHoles);
+        queues.values().forEach(SendingTest::assertNoOffsetGaps);
     }
 
     @EachClient
@@ -96,17 +96,17 @@ final class SendingTest extends ClientTest {
     void keepsOrderInTheSelectedQueue(ClientVersion version) {
         RocketClient client = connect(version);
         Producer producer = client.producer(group);
-        producer.send(Outgoing.of(topic, "makes the topic"));
+        producer.send(Outgoing.of(topic, "creates the topic"));
         Map<QueueRef, List<String>> sent = new HashMap<>();
         for (int i = 0; i < COUNT; i++) {
             String body = "message " + i;
-            Sent answer = producer.sendSelected(Outgoing.of(topic, body), i % 3);
-            sent.computeIfAbsent(answer.queue(), queue -> new ArrayList<>()).add(body);
+            Sent result = producer.sendSelected(Outgoing.of(topic, body), i % 3);
+            sent.computeIfAbsent(result.queue(), queue -> new ArrayList<>()).add(body);
         }
 
         Map<QueueRef, List<String>> stored =
                 Reading.topic(client, topic, COUNT + 1).stream()
-                        .filter(message -> !message.body().equals("makes the topic"))
+                        .filter(message -> !message.body().equals("creates the topic"))
                         .collect(
                                 Collectors.groupingBy(
                                         Received::queue,
@@ -117,7 +117,7 @@ final class SendingTest extends ClientTest {
 
     @EachVersion
     @SharesRestart
-    void keepsEveryFormThroughKillAndTakesThemAgain(ClientVersion version) {
+    void everyKindOfSendWorksBeforeAndAfterKill(ClientVersion version) {
         Set<String> sent = sendEveryForm(connect(version).producer(group), "before");
         Reading.topic(connect(version), topic, sent.size());
         killServer();
@@ -136,7 +136,7 @@ final class SendingTest extends ClientTest {
         all.stream()
                 .collect(Collectors.groupingBy(Received::queue))
                 .values()
-                .forEach(SendingTest::assertNoHoles);
+                .forEach(SendingTest::assertNoOffsetGaps);
     }
 
     private Set<String> sendEveryForm(Producer producer, String prefix) {
@@ -166,20 +166,26 @@ final class SendingTest extends ClientTest {
                                 body -> body, body -> producer.send(Outgoing.of(topic, body))));
     }
 
-    /** A synchronous one goes first: so many at a time would wait for one another's routes. */
+    /**
+     * Sends the first message synchronously, because concurrent sends would block on each other's
+     * route lookups.
+     */
     private Map<String, Sent> sendAsynchronously(Producer producer, String prefix) {
         List<String> bodies = numbered(prefix);
-        Map<String, CompletableFuture<Sent>> answers = new HashMap<>();
+        Map<String, CompletableFuture<Sent>> results = new HashMap<>();
         Sent first = producer.send(Outgoing.of(topic, bodies.getFirst()));
-        answers.put(bodies.getFirst(), CompletableFuture.completedFuture(first));
+        results.put(bodies.getFirst(), CompletableFuture.completedFuture(first));
         bodies.stream()
                 .skip(1)
-                .forEach(body -> answers.put(body, producer.sendAsync(Outgoing.of(topic, body))));
-        return answers.entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, answer -> answer.getValue().join()));
+                .forEach(body -> results.put(body, producer.sendAsync(Outgoing.of(topic, body))));
+        return results.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, result -> result.getValue().join()));
     }
 
-    /** One-way sends are lost while the topic is made: a synchronous one goes first. */
+    /**
+     * Sends the first message synchronously, because one-way sends are lost while the topic is
+     * being created.
+     */
     private Set<String> sendOneWay(Producer producer, String prefix) {
         List<String> bodies = numbered(prefix);
         producer.send(Outgoing.of(topic, bodies.getFirst()));
@@ -211,18 +217,18 @@ final class SendingTest extends ClientTest {
                 .forEach((name, value) -> assertEquals(value, received.properties().get(name)));
     }
 
-    private static void assertPlaces(Map<String, Sent> sent, List<Received> stored) {
+    private static void assertQueuesAndOffsets(Map<String, Sent> sent, List<Received> stored) {
         assertEquals(sent.size(), stored.size());
         for (Received message : stored) {
-            Sent answer = Objects.requireNonNull(sent.get(message.body()), message::toString);
-            assertTrue(answer.ok(), answer::toString);
-            assertEquals(answer.queue(), message.queue());
-            assertEquals(answer.offset(), message.offset());
-            assertEquals(answer.msgId(), message.msgId());
+            Sent result = Objects.requireNonNull(sent.get(message.body()), message::toString);
+            assertTrue(result.ok(), result::toString);
+            assertEquals(result.queue(), message.queue());
+            assertEquals(result.offset(), message.offset());
+            assertEquals(result.msgId(), message.msgId());
         }
     }
 
-    private static void assertNoHoles(List<Received> queue) {
+    private static void assertNoOffsetGaps(List<Received> queue) {
         List<Long> offsets = queue.stream().map(Received::offset).toList();
         assertEquals(
                 IntStream.range(0, queue.size()).mapToObj(i -> (long) i).toList(),

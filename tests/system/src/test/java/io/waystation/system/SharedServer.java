@@ -8,14 +8,15 @@ import io.waystation.system.server.TestData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server that test classes share; topics and groups with names of their own keep them apart.
+ * The server that test classes share. Tests isolate themselves with unique topic and group names.
+ * Thread-safe.
  */
 final class SharedServer {
     private static @Nullable MessageServer shared;
 
     private SharedServer() {}
 
-    /** The running server, started on first use; ends with the JVM. */
+    /** Returns the server, which starts on first use and stops when the JVM exits. */
     static synchronized MessageServer get() {
         MessageServer running = shared;
         if (running == null) {

@@ -17,15 +17,15 @@ import io.waystation.system.server.ServerSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
 
-/** Topics that are made by the first message, and those that are not. */
+/** Tests automatic topic creation, both enabled and disabled. */
 final class TopicCreationTest {
 
-    /** The server as it comes. */
+    /** Tests with the default settings, which enable automatic creation. */
     @Nested
     final class TurnedOn extends ClientTest {
 
         @EachClient
-        void firstSendMakesTheTopic(ClientVersion version) {
+        void firstSendCreatesTheTopic(ClientVersion version) {
             RocketClient client = connect(version);
             Admin admin = client.admin();
             assertFalse(admin.topics().contains(topic));
@@ -36,7 +36,7 @@ final class TopicCreationTest {
 
         @EachClient
         @SharesRestart
-        void topicsAreMadeAndKeptAfterKill(ClientVersion version) {
+        void topicsAreKeptAndCreatedAfterKill(ClientVersion version) {
             connect(version).producer(group).send(Outgoing.of(topic, "first"));
             killServer();
             RocketClient client = connect(version);
@@ -48,14 +48,14 @@ final class TopicCreationTest {
         }
     }
 
-    /** A server with {@code broker.autoCreateTopic=false}. */
+    /** Tests with {@code broker.autoCreateTopic=false}. */
     @Nested
     final class TurnedOff extends ClientTest {
-        /** The client's own code for a topic without a route. */
+        /** The client-side error code for a topic without a route. */
         private static final int NOT_FOUND_TOPIC = 10005;
 
-        private static final OwnServer STRICT =
-                new OwnServer(ServerSettings.defaults().withoutConsole().withoutAutoCreate());
+        private static final DedicatedServer STRICT =
+                new DedicatedServer(ServerSettings.defaults().withoutConsole().withoutAutoCreate());
 
         @Override
         MessageServer server() {
@@ -63,7 +63,7 @@ final class TopicCreationTest {
         }
 
         @AfterAll
-        static void endServer() {
+        static void stopServer() {
             STRICT.close();
         }
 

@@ -21,28 +21,34 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Transactions: half messages, their end, and the server's questions. */
+/** Tests transactional messages: half messages, commit and rollback, and transaction checks. */
 final class TransactionTest extends ClientTest {
-    private static final String GIVEN_UP = "TRANS_CHECK_MAX_TIME_TOPIC";
+    private static final String DISCARDED_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
 
-    /** The server asks so often; then it takes a message for one that nobody knows. */
+    /**
+     * The number of transaction checks after which the server discards an unresolved half message.
+     */
     private static final int CHECKS_MAX = 3;
 
-    private static final OwnServer GIVES_UP = new OwnServer(asksSoon(CHECKS_MAX));
+    private static final DedicatedServer FEW_CHECKS =
+            new DedicatedServer(frequentChecks(CHECKS_MAX));
 
-    /** It gives up no transaction, however long a producer takes to answer. */
-    private static final OwnServer PATIENT = new OwnServer(asksSoon(1_000));
+    /** A server whose limit of checks is so high that it discards no transaction during a test. */
+    private static final DedicatedServer MANY_CHECKS = new DedicatedServer(frequentChecks(1_000));
 
-    private OwnServer server = PATIENT;
+    private DedicatedServer server = MANY_CHECKS;
 
-    private final Queue<String> asked = new ConcurrentLinkedQueue<>();
+    private final Queue<String> checked = new ConcurrentLinkedQueue<>();
 
-    /** A server that asks after a second, and again each second, so often at the most. */
-    static ServerSettings asksSoon(int checksMax) {
-        boolean isReference = ServerKind.chosen() == ServerKind.ROCKETMQ;
+    /**
+     * Returns settings that check an open transaction after one second and then every second, at
+     * most {@code checksMax} times.
+     */
+    static ServerSettings frequentChecks(int checksMax) {
+        boolean isRocketMq = ServerKind.chosen() == ServerKind.ROCKETMQ;
         return ServerSettings.defaults()
                 .with(
-                        isReference
+                        isRocketMq
                                 ? List.of(
                                         "transactionTimeOut=1000",
                                         "transactionCheckInterval=1000",
@@ -60,9 +66,9 @@ final class TransactionTest extends ClientTest {
     }
 
     @AfterAll
-    static void endServer() {
-        PATIENT.close();
-        GIVES_UP.close();
+    static void stopServers() {
+        MANY_CHECKS.close();
+        FEW_CHECKS.close();
     }
 
     @EachClient
@@ -74,7 +80,7 @@ final class TransactionTest extends ClientTest {
         Sent committed = send(producer, "committed", Outcome.COMMIT);
         assertTrue(committed.ok());
         List<Received> all = Reading.topic(client, topic, 2);
-        assertEquals(Set.of("makes the topic", "committed"), Set.copyOf(Reading.bodies(all)));
+        assertEquals(Set.of("creates the topic", "committed"), Set.copyOf(Reading.bodies(all)));
         Received message =
                 all.stream().filter(it -> it.body().equals("committed")).findFirst().orElseThrow();
         assertEquals(committed.msgId(), message.msgId());
@@ -82,24 +88,24 @@ final class TransactionTest extends ClientTest {
     }
 
     @EachClient
-    void theServerAsksAProducerThatDoesNotKnowYet(ClientVersion version) {
+    void checksResolveUnknownOutcomes(ClientVersion version) {
         RocketClient client = connect(version);
         emptyQueue(client);
         TransactionProducer producer =
                 client.transactionProducer(
                         "P-" + group,
                         message -> {
-                            asked.add(message.body());
+                            checked.add(message.body());
                             return message.body().startsWith("commit")
                                     ? Outcome.COMMIT
                                     : Outcome.ROLLBACK;
                         });
         send(producer, "commit it", Outcome.UNKNOWN);
         send(producer, "roll it back", Outcome.UNKNOWN);
-        assertEquals(Set.of("makes the topic", "commit it"), bodies(client, 2));
+        assertEquals(Set.of("creates the topic", "commit it"), bodies(client, 2));
         Set<String> both = Set.of("commit it", "roll it back");
-        await().until(() -> asked.containsAll(both));
-        assertEquals(both, Set.copyOf(asked));
+        await().until(() -> checked.containsAll(both));
+        assertEquals(both, Set.copyOf(checked));
     }
 
     @EachVersion
@@ -120,34 +126,34 @@ final class TransactionTest extends ClientTest {
                                 message.body().startsWith("commit")
                                         ? Outcome.COMMIT
                                         : Outcome.ROLLBACK);
-        // A producer of 5.5.0 that has sent nothing knows no broker, and none knows it.
+        // A 5.5.0 producer registers with a broker, and receives checks, only after its first send.
         send(again, "after", Outcome.COMMIT);
         assertEquals(
-                Set.of("makes the topic", "committed before", "commit later", "after"),
+                Set.of("creates the topic", "committed before", "commit later", "after"),
                 bodies(next, 4));
     }
 
     @EachVersion
-    void whatNobodyKnowsGoesAside(ClientVersion version) {
-        server = GIVES_UP;
+    void discardsHalfMessageAtTheCheckLimit(ClientVersion version) {
+        server = FEW_CHECKS;
         RocketClient client = connect(version);
         TransactionProducer producer = producer(client, Outcome.UNKNOWN);
         send(producer, "unknown in " + topic, Outcome.UNKNOWN);
         await().ignoreExceptions()
                 .until(
                         () ->
-                                Reading.bodies(Reading.topic(client, GIVEN_UP, 1))
+                                Reading.bodies(Reading.topic(client, DISCARDED_TOPIC, 1))
                                         .contains("unknown in " + topic));
-        await().until(() -> asked.size() >= CHECKS_MAX);
-        assertEquals(CHECKS_MAX, asked.size());
+        await().until(() -> checked.size() >= CHECKS_MAX);
+        assertEquals(CHECKS_MAX, checked.size());
     }
 
-    private TransactionProducer producer(RocketClient client, Outcome answer) {
+    private TransactionProducer producer(RocketClient client, Outcome checkOutcome) {
         return client.transactionProducer(
                 "P-" + group,
                 message -> {
-                    asked.add(message.body());
-                    return answer;
+                    checked.add(message.body());
+                    return checkOutcome;
                 });
     }
 

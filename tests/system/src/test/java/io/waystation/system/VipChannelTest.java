@@ -16,7 +16,10 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.util.Map;
 
-/** The second port of a broker group, and name-server state across the restart that this needs. */
+/**
+ * Tests a broker group's VIP port. The test needs a restart, so it also checks that the name
+ * server's key-value configuration survives one.
+ */
 final class VipChannelTest {
     @Test
     void servesTheVipPortUnlessItIsOccupied() throws IOException {

@@ -40,14 +40,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * A node in each of two zones, and two consumer groups with a member in each: one whose members
- * share out queues, of different versions, and one by POP. They want a topic that is local first
- * and one that is not.
+ * Tests zone-aware routing with one node in each of two zones. Two consumer groups each have a
+ * member in both zones: one group rebalances queues between different client versions, and the
+ * other uses POP. Both subscribe to a local-first topic and to an ordinary one.
  */
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",
-        disabledReason = "the reference hides other zones for good, and has no rule for consumers")
+        disabledReason = "RocketMQ always hides other zones, and has no rule for consumers")
 @Tag("full")
 @Tag("clients")
 final class ZonesTest {
@@ -55,19 +55,22 @@ final class ZonesTest {
     private static final String WEST = "west";
     private static final String LOCAL = "Local";
     private static final String OTHER = "Other";
-    private static final String SHARING = "C";
+    private static final String REBALANCING = "C";
     private static final String POPPING = "P";
     private static final long INVISIBLE_MS = 10_000;
     private static final int QUEUES = 2;
     private static final int ROUND = 2 * QUEUES;
 
-    private static final int CALL_LIMIT_MS = 30_000;
+    private static final int CALL_TIMEOUT_MS = 30_000;
 
-    /** Clients look every second here, but share out queues anew only every 20 s by themselves. */
-    private static final Duration PATIENCE = Duration.ofMinutes(6);
+    /**
+     * The timeout for routing to converge. Clients refresh routes every second in this test, but
+     * rebalance only every 20 s unless they are notified.
+     */
+    private static final Duration TIMEOUT = Duration.ofMinutes(6);
 
-    /** Of one round: at most one sharing out anew, and the rest is for a busy machine. */
-    private static final Duration ROUND_LIMIT = Duration.ofSeconds(90);
+    /** The timeout for receiving one round of messages, which may need one rebalance. */
+    private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(90);
 
     private final int firstPort = FreePorts.row(2);
     private final MessageServer east = node(EAST, 0);
@@ -75,10 +78,10 @@ final class ZonesTest {
     private final Map<String, Producer> producers = new TreeMap<>();
     private final List<RocketClient> clients = new ArrayList<>();
 
-    /** Who got a message, of each consumer group: its body to zones. */
-    private final Map<String, Set<String>> sharers = new ConcurrentHashMap<>();
+    /** The zones in which the rebalancing group received each message, by body. */
+    private final Map<String, Set<String>> pushReceivers = new ConcurrentHashMap<>();
 
-    private final Map<String, Set<String>> poppers = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> popReceivers = new ConcurrentHashMap<>();
 
     private final Set<String> acknowledged = new HashSet<>();
     private int sent;
@@ -111,40 +114,41 @@ final class ZonesTest {
     }
 
     @Test
-    void eachZoneServesItselfAndStandsInForTheOther() {
-        makeTopics();
+    void trafficStaysInItsZoneAndFailsOver() {
+        createTopics();
         producers.put(EAST, connect(EAST).producer(ProducerOptions.of("P-east")));
         producers.put(WEST, connect(WEST).producer(ProducerOptions.of("P-west")));
         List<PushConsumer> eastern = consumers(EAST);
         List<PushConsumer> western = consumers(WEST);
-        Map<String, String> eachItsOwn = Map.of(EAST, EAST, WEST, WEST);
-        awaitShares(eachItsOwn, eachItsOwn);
+        Map<String, String> sameZone = Map.of(EAST, EAST, WEST, WEST);
+        awaitRouting(sameZone, sameZone);
 
         eastern.forEach(PushConsumer::close);
-        awaitShares(eachItsOwn, Map.of(EAST, WEST, WEST, WEST));
+        awaitRouting(sameZone, Map.of(EAST, WEST, WEST, WEST));
         consumers(EAST);
-        awaitShares(eachItsOwn, eachItsOwn);
+        awaitRouting(sameZone, sameZone);
 
         east.kill();
-        awaitShares(Map.of(EAST, WEST, WEST, WEST), Map.of(WEST, WEST));
+        awaitRouting(Map.of(EAST, WEST, WEST, WEST), Map.of(WEST, WEST));
         east.start();
-        awaitShares(eachItsOwn, eachItsOwn);
+        awaitRouting(sameZone, sameZone);
 
         western.forEach(PushConsumer::close);
-        awaitShares(eachItsOwn, Map.of(EAST, EAST, WEST, EAST));
-        Awaitility.await().atMost(ROUND_LIMIT).until(() -> areReceived(acknowledged));
+        awaitRouting(sameZone, Map.of(EAST, EAST, WEST, EAST));
+        Awaitility.await().atMost(ROUND_TIMEOUT).until(() -> areReceived(acknowledged));
     }
 
     private boolean areReceived(Set<String> bodies) {
-        return sharers.keySet().containsAll(bodies) && poppers.keySet().containsAll(bodies);
+        return pushReceivers.keySet().containsAll(bodies)
+                && popReceivers.keySet().containsAll(bodies);
     }
 
-    private void makeTopics() {
+    private void createTopics() {
         try (Waystation client =
                 Waystation.connect(
-                        ClientOptions.of(east.nameServer()).callTimeoutMs(CALL_LIMIT_MS))) {
+                        ClientOptions.of(east.nameServer()).callTimeoutMs(CALL_TIMEOUT_MS))) {
             Awaitility.await()
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> client.admin().cluster().brokers().size() == 2);
             int perm = QueueData.PERM_READ | QueueData.PERM_WRITE;
@@ -172,20 +176,20 @@ final class ZonesTest {
         return client;
     }
 
-    /** One of each group. */
+    /** Starts one consumer of each group in a zone. */
     private List<PushConsumer> consumers(String zone) {
-        PushConsumer sharing =
+        PushConsumer rebalancing =
                 connect(zone)
                         .pushConsumer(
-                                PushOptions.of(SHARING, LOCAL).and(OTHER).commitEveryMs(500),
-                                message -> received(sharers, zone, message.body()));
+                                PushOptions.of(REBALANCING, LOCAL).and(OTHER).commitEveryMs(500),
+                                message -> received(pushReceivers, zone, message.body()));
         PushConsumer popping =
                 connect(ClientVersion.V5_5_0, zone)
                         .popConsumer(
                                 PushOptions.of(POPPING, LOCAL).and(OTHER),
                                 INVISIBLE_MS,
-                                message -> received(poppers, zone, message.body()));
-        return List.of(sharing, popping);
+                                message -> received(popReceivers, zone, message.body()));
+        return List.of(rebalancing, popping);
     }
 
     private static boolean received(Map<String, Set<String>> by, String zone, String body) {
@@ -194,24 +198,25 @@ final class ZonesTest {
     }
 
     /**
-     * Sends to both topics until it is as expected, and then once more: now it has to stay so.
+     * Sends rounds of messages to both topics until the routing is as expected, and asserts that
+     * one more round has the same routing.
      *
-     * @param writers the zone of a producer to the broker group that takes its messages for the
-     *     local topic
-     * @param readers broker group to the zone whose consumers have its messages, of both topics
+     * @param writers for each producer's zone, the broker group that stores its local-first
+     *     messages
+     * @param readers for each broker group, the zone that consumes its messages of both topics
      */
-    private void awaitShares(Map<String, String> writers, Map<String, String> readers) {
-        Shares expected = new Shares(writers, readers);
+    private void awaitRouting(Map<String, String> writers, Map<String, String> readers) {
+        Routing expected = new Routing(writers, readers);
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptions()
-                .until(() -> shares().equals(expected));
-        assertEquals(expected, shares());
+                .until(() -> observeRouting().equals(expected));
+        assertEquals(expected, observeRouting());
     }
 
-    private record Shares(Map<String, String> writers, Map<String, String> readers) {}
+    private record Routing(Map<String, String> writers, Map<String, String> readers) {}
 
-    private Shares shares() {
+    private Routing observeRouting() {
         Map<String, String> writers = new HashMap<>();
         Map<String, String> readers = new HashMap<>();
         Map<String, String> groups = new HashMap<>();
@@ -223,23 +228,23 @@ final class ZonesTest {
                         send(producer, OTHER, groups);
                     }
                 });
-        Awaitility.await().atMost(ROUND_LIMIT).until(() -> areReceived(groups.keySet()));
-        for (Map<String, Set<String>> received : List.of(sharers, poppers)) {
+        Awaitility.await().atMost(ROUND_TIMEOUT).until(() -> areReceived(groups.keySet()));
+        for (Map<String, Set<String>> received : List.of(pushReceivers, popReceivers)) {
             groups.forEach(
                     (body, group) ->
                             received.getOrDefault(body, Set.of())
                                     .forEach(zone -> readers.merge(group, zone, ZonesTest::both)));
         }
-        return new Shares(writers, readers);
+        return new Routing(writers, readers);
     }
 
     private Sent send(Producer producer, String topic, Map<String, String> groups) {
         String body = "message " + sent++;
-        Sent answer = producer.send(Outgoing.of(topic, body));
-        assertTrue(answer.ok(), answer::status);
+        Sent result = producer.send(Outgoing.of(topic, body));
+        assertTrue(result.ok(), result::status);
         acknowledged.add(body);
-        groups.put(body, answer.queue().broker());
-        return answer;
+        groups.put(body, result.queue().broker());
+        return result;
     }
 
     private static String both(String one, String other) {

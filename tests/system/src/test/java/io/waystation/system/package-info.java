@@ -1,4 +1,4 @@
-/** What unmodified clients see of a server, and what it keeps when it is killed. */
+/** System tests, which run real server processes under unmodified clients and kill them. */
 @NullMarked
 package io.waystation.system;
 

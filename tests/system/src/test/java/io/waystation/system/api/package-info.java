@@ -1,2 +1,2 @@
-/** The HTTP API of real nodes. */
+/** Tests of the HTTP API on real nodes. */
 package io.waystation.system.api;

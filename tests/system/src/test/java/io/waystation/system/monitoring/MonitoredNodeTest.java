@@ -40,9 +40,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
-/**
- * A node that is set up without a browser, as its monitoring and its operator's terminal see it.
- */
+/** Sets up a node without a browser, and tests its monitoring endpoints and terminal commands. */
 class MonitoredNodeTest {
     private static final int PORT = FreePorts.row(2);
     private static final String CONSOLE = "http://127.0.0.1:" + PORT;
@@ -233,7 +231,7 @@ class MonitoredNodeTest {
         return outcome.out().strip();
     }
 
-    /** Returns the output with one character per byte. */
+    /** Runs a shell command and returns its output, decoded with one character per byte. */
     private static String shell(String command) throws Exception {
         ProcessBuilder builder =
                 new ProcessBuilder("sh", "-c", command)

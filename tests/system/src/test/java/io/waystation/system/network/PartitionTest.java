@@ -26,13 +26,15 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Two nodes whose connection goes through a relay: both hear that it is gone, whatever broke. */
+/**
+ * Connects two nodes through a relay, and tests that both detect every kind of network partition.
+ */
 class PartitionTest {
     private static final NodeId CALLER = new NodeId("n1");
     private static final NodeId CALLED = new NodeId("n2");
 
-    /** A node is given up after 3 s of silence; the rest is for a machine that is busy. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    /** The timeout of each wait. The transport disconnects a peer after 3 s without traffic. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Events calledEvents = new Events();
     private final Events callerEvents = new Events();
@@ -42,7 +44,7 @@ class PartitionTest {
     private NodeChannel calledEnd;
     private NodeChannel callerEnd;
 
-    /** What a node hears; of a message, how long it is. */
+    /** Records a channel's events as strings; a message is recorded as its sender and length. */
     private static final class Events implements ChannelListener {
         private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
@@ -61,9 +63,9 @@ class PartitionTest {
             lines.add("-" + peer);
         }
 
-        /** Waits for these, and fails on others. */
-        void become(String... expected) {
-            await().atMost(PATIENCE)
+        /** Waits for as many events as expected, asserts that they match, and clears them. */
+        void expect(String... expected) {
+            await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(10))
                     .until(() -> lines.size() >= expected.length);
             assertEquals(List.of(expected), List.copyOf(lines));
@@ -78,7 +80,7 @@ class PartitionTest {
         caller = start(CALLER, "n1@127.0.0.1:1", "n2@127.0.0.1:" + relay.port());
         calledEnd = called.open("c", calledEvents);
         callerEnd = caller.open("c", callerEvents);
-        bothAreBack();
+        awaitConnected();
     }
 
     private static TcpTransport start(NodeId self, String... nodes) {
@@ -86,17 +88,17 @@ class PartitionTest {
         return TcpTransport.start(self, nodes, address, "");
     }
 
-    private void bothAreBack() {
-        calledEvents.become("+n1");
-        callerEvents.become("+n2");
-        eachHearsTheOther();
+    private void awaitConnected() {
+        calledEvents.expect("+n1");
+        callerEvents.expect("+n2");
+        assertBothDirectionsWork();
     }
 
-    private void eachHearsTheOther() {
+    private void assertBothDirectionsWork() {
         assertTrue(callerEnd.send(CALLED, ByteBuffer.allocate(1)));
         assertTrue(calledEnd.send(CALLER, ByteBuffer.allocate(2)));
-        calledEvents.become("n1: 1");
-        callerEvents.become("n2: 2");
+        calledEvents.expect("n1: 1");
+        callerEvents.expect("n2: 2");
     }
 
     @AfterEach
@@ -108,49 +110,49 @@ class PartitionTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void bothHearOfACutForward() {
-        cut(Direction.FORWARD);
+    void bothDetectAForwardPartition() {
+        partitionAndHeal(Direction.FORWARD);
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void bothHearOfACutBackward() {
-        cut(Direction.BACKWARD);
+    void bothDetectABackwardPartition() {
+        partitionAndHeal(Direction.BACKWARD);
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void bothHearOfAFullCut() {
-        cut(Direction.FORWARD, Direction.BACKWARD);
+    void bothDetectAFullPartition() {
+        partitionAndHeal(Direction.FORWARD, Direction.BACKWARD);
     }
 
-    private void cut(Direction... directions) {
+    private void partitionAndHeal(Direction... directions) {
         boolean isForwardCut = List.of(directions).contains(Direction.FORWARD);
         List.of(directions).forEach(relay::hold);
-        // Never to arrive, though the relay keeps it until the cut is over.
+        // This message must never arrive, although the relay buffers it until the partition heals.
         ByteBuffer lost = ByteBuffer.allocate(3);
         assertTrue(isForwardCut ? callerEnd.send(CALLED, lost) : calledEnd.send(CALLER, lost));
-        calledEvents.become("-n1");
-        callerEvents.become("-n2");
+        calledEvents.expect("-n1");
+        callerEvents.expect("-n2");
         relay.pass();
-        bothAreBack();
+        awaitConnected();
     }
 
     @Test
-    void aConnectionThatIsResetIsMadeAgain() {
+    void reconnectsAfterAReset() {
         relay.reset();
-        calledEvents.become("-n1", "+n1");
-        callerEvents.become("-n2", "+n2");
-        eachHearsTheOther();
+        calledEvents.expect("-n1", "+n1");
+        callerEvents.expect("-n2", "+n2");
+        assertBothDirectionsWork();
     }
 
     @Test
-    void aSlowConnectionIsNoLostOne() {
-        // A message that takes longer than a silence may last.
+    void keepsASlowConnectionOpen() {
+        // Transferring this message takes longer than the transport's idle timeout.
         relay.delay(100);
         ByteBuffer large = ByteBuffer.allocate(4 << 20);
         assertTrue(callerEnd.send(CALLED, large));
-        calledEvents.become("n1: " + large.remaining());
-        callerEvents.become();
+        calledEvents.expect("n1: " + large.remaining());
+        callerEvents.expect();
     }
 }

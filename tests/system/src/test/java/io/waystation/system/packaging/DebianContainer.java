@@ -18,7 +18,9 @@ final class DebianContainer {
     private final Path root;
 
     /**
-     * @param packages is mounted read-only at /packages
+     * Boots the container.
+     *
+     * @param packages the directory that is mounted read-only at {@code /packages}
      */
     DebianContainer(Path directory, Path packages) throws IOException, InterruptedException {
         root = directory.resolve("waystation-test");
@@ -82,11 +84,14 @@ final class DebianContainer {
         }
     }
 
-    /** Killing the init process ends every process in the container. */
+    /**
+     * Kills the init process, which ends every process in the container, and deletes its root
+     * directory.
+     */
     void kill() throws IOException, InterruptedException {
         nspawn.children().forEach(ProcessHandle::destroyForcibly);
         nspawn.waitFor();
-        // JUnit would warn of every absolute link in it.
+        // JUnit's cleanup of the temporary directory would warn about every absolute symbolic link.
         Shell.HOST.run("rm -rf --one-file-system \"$1\"", root);
     }
 }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What an operator sees when a new node is started, stopped and set up. */
+/** Tests the log and command output when a new node is started, stopped and set up. */
 @Tag("full")
 @Tag("packages")
 class FirstRunTest {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
 
-/** The checks of the packaging that need no package. */
+/** Checks the packaging scripts and the installation guide without building a package. */
 class PackageSourcesTest {
     @Test
     void theScriptsParse() throws Exception {

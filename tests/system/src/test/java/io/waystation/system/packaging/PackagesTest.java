@@ -178,7 +178,7 @@ class PackagesTest {
     }
 
     @Test
-    void aClusterGrowsByInvitation(@TempDir Path directory) throws Exception {
+    void aClusterGrowsWithAJoinToken(@TempDir Path directory) throws Exception {
         List<Shell> hosts = threeHosts(boot(directory));
         for (Shell host : hosts) {
             host.run("waystation start --timeout 300");
@@ -207,7 +207,8 @@ class PackagesTest {
     }
 
     /**
-     * host1 resolves its own name to loopback, as Debian does; host3's address is on no interface.
+     * Creates three network namespaces and returns a shell in each. As on Debian, host1 resolves
+     * its own name to a loopback address. The address of host3 is not assigned to any interface.
      */
     private static List<Shell> threeHosts(Shell system) throws Exception {
         system.run(
@@ -266,7 +267,7 @@ class PackagesTest {
         await(system, "grep 'Console at' " + LOG);
         assertEquals("", system.run("grep -E ' (WARN|ERROR) |Hazelcast|Vaadin' $1 || true", LOG));
         assertEquals("", system.run("journalctl -u waystation | grep WARN || true"));
-        // The JVM silently ignores a class-data archive that no longer fits.
+        // The JVM silently ignores an outdated class-data archive, so check that it is mapped.
         system.run(
                 "test ! -e /usr/lib/waystation$1 || grep -q $1 /proc/$(systemctl show -P MainPID"
                         + " waystation)/maps",

@@ -36,7 +36,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Backups of a cluster with two groups, on a full target, in the wrong place and in an outage. */
+/**
+ * Tests backups of a cluster with two groups: to a full disk, into the data directory, and during
+ * an outage.
+ */
 @Tag("full")
 @Tag("recovery")
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")

@@ -38,7 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Damaged files on real nodes cost no message and need no operator. */
+/** Tests that real nodes repair damaged files automatically and lose no message. */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq", disabledReason = "own formats")
 @Tag("full")
 @Tag("recovery")
@@ -65,7 +65,7 @@ final class DamagedDiskTest {
             awaitRepair(nodes, master);
             assertNotEquals(master, nodes.master());
 
-            // At the latest, the scrub finds it a minute after the start.
+            // The scrub detects the zeroed page at most one minute after the node starts.
             String zeroed = slaves.getFirst();
             nodes.cluster().stop(zeroed);
             zeroALeaf(sealedFiles(nodes, zeroed).getFirst());
@@ -134,7 +134,11 @@ final class DamagedDiskTest {
         assertTrue(logs.indexOf("REPLICA_DAMAGED: The replica on node " + node) >= 0);
     }
 
-    /** An idle Raft leader counts the replaced member as in sync until the new one has joined. */
+    /**
+     * Sends a message and waits until the node has committed it. The in-sync set is no proof,
+     * because an idle Raft leader counts the replaced member as in sync until the new one has
+     * joined.
+     */
     private static void awaitReplicationTo(ThreeNodes nodes, String node) throws Exception {
         long before = nodes.cluster().awaitMasters(LIMIT).master(GROUP).orElseThrow().committed();
         ProducerOptions options = ProducerOptions.group("P").timeoutMs((int) LIMIT.toMillis());
@@ -176,7 +180,10 @@ final class DamagedDiskTest {
         return false;
     }
 
-    /** Follows the newest commit's root to its last leaf, which lists chunks of records. */
+    /**
+     * Zeroes the last leaf page below the root of the newest LMDB commit. That page lists chunks of
+     * records.
+     */
     private static void zeroALeaf(Path file) throws IOException {
         ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
         int meta = all.getLong(144) > all.getLong(PAGE_BYTES + 144) ? 0 : PAGE_BYTES;

@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Three node processes that {@code setup}, {@code join} and {@code cluster repair} have made a
- * cluster. The settings of the first node therefore name no other node.
+ * A cluster of three node processes, formed with {@code setup}, {@code join} and {@code cluster
+ * repair}. The settings of the first node therefore name no other node.
  */
 final class GrownCluster implements AutoCloseable {
     static final String GROUP = "broker-a";
@@ -44,7 +44,9 @@ final class GrownCluster implements AutoCloseable {
     private final Map<String, Integer> firstPorts = new HashMap<>();
     private final Map<String, Process> processes = new HashMap<>();
 
-    /** Returns when all three nodes vote and have a replica that is in sync. */
+    /**
+     * Creates the cluster, and waits until all three nodes are voters and have an in-sync replica.
+     */
     void create(String strategy) throws Exception {
         for (String node : NAMES) {
             int port = FreePorts.row(PORTS);
@@ -103,7 +105,7 @@ final class GrownCluster implements AutoCloseable {
         killed.forEach(process -> process.onExit().join());
     }
 
-    /** Gives nodes new ports, and replaces the old ones in the settings of these nodes. */
+    /** Assigns new ports to the given nodes, and replaces the old ports in their settings files. */
     void move(List<String> nodes) throws IOException {
         for (String moved : nodes) {
             int before = firstPort(moved);
@@ -137,7 +139,7 @@ final class GrownCluster implements AutoCloseable {
         return home(node).resolve("etc/waystation.properties");
     }
 
-    /** Returns what the node has printed since its start. */
+    /** Returns the node's output since its last start. */
     String output(String node) throws IOException {
         return Files.readString(home(node).resolve("output"));
     }
@@ -162,12 +164,12 @@ final class GrownCluster implements AutoCloseable {
         return Waystation.connect(ClientOptions.of(nameServers()));
     }
 
-    Outcome tell(String node, String... command) {
+    Outcome attempt(String node, String... command) {
         return CommandLine.tell(home(node), command);
     }
 
     String run(String node, String... command) {
-        Outcome outcome = tell(node, command);
+        Outcome outcome = attempt(node, command);
         assertEquals(0, outcome.code(), outcome::toString);
         return outcome.out();
     }
@@ -177,7 +179,7 @@ final class GrownCluster implements AutoCloseable {
         return Awaitility.await(String.join(" ", command))
                 .atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(500))
-                .until(() -> tell(node, command), outcome -> outcome.code() == 0)
+                .until(() -> attempt(node, command), outcome -> outcome.code() == 0)
                 .out();
     }
 
@@ -195,7 +197,7 @@ final class GrownCluster implements AutoCloseable {
 
     /** Returns the report of {@code cluster check}, whether or not the check passes. */
     String check(String node) {
-        return tell(node, "cluster", "check").out();
+        return attempt(node, "cluster", "check").out();
     }
 
     void awaitReady(String node) {
@@ -212,8 +214,11 @@ final class GrownCluster implements AutoCloseable {
         awaitSuccess("n2", "cluster", "check");
     }
 
-    static void await(String what, Callable<Boolean> condition) {
-        Awaitility.await(what).atMost(LIMIT).pollInterval(Duration.ofMillis(250)).until(condition);
+    static void await(String description, Callable<Boolean> condition) {
+        Awaitility.await(description)
+                .atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(250))
+                .until(condition);
     }
 
     @Override

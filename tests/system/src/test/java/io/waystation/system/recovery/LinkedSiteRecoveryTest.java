@@ -25,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The recovery procedures of docs/disaster-recovery.md, on real nodes with a witness. */
+/**
+ * Tests the recovery procedures of {@code docs/disaster-recovery.md} on real nodes with a witness.
+ */
 @Tag("full")
 @Tag("dr")
 @DisabledIfSystemProperty(
@@ -99,7 +101,7 @@ final class LinkedSiteRecoveryTest {
                         status -> status.contains(text));
     }
 
-    /** Sends until a broker group has acknowledged a message. */
+    /** Sends until the given broker group has acknowledged a message. */
     private static void send(String nameServer, String group) {
         try (RocketClient client = ClientVersion.V5_5_0.connect(nameServer)) {
             Producer producer = client.producer("P");

@@ -38,7 +38,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
-/** Retries, dead letters and open transactions that a node loses, with RocketMQ's clients. */
+/**
+ * Tests the recovery of retries, dead letters and open transactions that a node has lost, with
+ * RocketMQ's clients.
+ */
 @Tag("full")
 @Tag("recovery")
 final class LostConsumerWorkTest {
@@ -123,7 +126,7 @@ final class LostConsumerWorkTest {
             client.producer("P2").send(Outgoing.of(TOPIC, "last"));
         }
         node.stop();
-        // Where an earlier release leaves the store of a node that joins a cluster.
+        // An earlier release moves the store to this directory when the node joins a cluster.
         Path store = node.folder().resolve("data/groups").resolve(node.brokerName());
         Files.move(store, store.resolveSibling(node.brokerName() + ".left"));
         node.start();
@@ -190,7 +193,10 @@ final class LostConsumerWorkTest {
         }
     }
 
-    /** Returns the output if it is JSON. */
+    /**
+     * Runs a command that must succeed. Returns its parsed output with {@code --json}, and
+     * otherwise an empty object.
+     */
     private JsonNode run(String... command) throws IOException {
         CommandLine.Outcome outcome = CommandLine.tell(node.folder(), command);
         assertEquals(0, outcome.code(), outcome::toString);

@@ -39,7 +39,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** {@code waystation cluster recover} on three real nodes, with one group for each strategy. */
+/**
+ * Tests {@code waystation cluster recover} on three real nodes, with one group for each strategy.
+ */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 @Tag("full")
 @Tag("recovery")
@@ -202,7 +204,10 @@ final class LostQuorumTest {
         return CommandLine.run("", command.toArray(String[]::new));
     }
 
-    /** Sends to every group. */
+    /**
+     * Sends at least {@link #COUNT} messages, and continues until every broker group has stored
+     * one.
+     */
     private List<SendReceipt> send(ThreeNodes nodes, String prefix) {
         List<SendReceipt> receipts = new ArrayList<>();
         try (Waystation client = nodes.connect();

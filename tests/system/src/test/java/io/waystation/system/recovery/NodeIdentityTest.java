@@ -37,7 +37,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Nodes that return empty, at other addresses, twice, or with a wrong clock. */
+/**
+ * Tests nodes that restart with an empty disk, at new addresses, as a duplicate, or with a wrong
+ * clock.
+ */
 @Tag("full")
 @Tag("recovery")
 final class NodeIdentityTest {
@@ -51,7 +54,7 @@ final class NodeIdentityTest {
         cluster.close();
     }
 
-    /** The accidents share a cluster, because growing it takes longer than any of them. */
+    /** The scenarios share one cluster, because creating it takes longer than any of them. */
     @ParameterizedTest
     @ValueSource(strings = {"sync", "raft"})
     void clusterSurvivesOneAccidentAfterAnother(String strategy) throws Exception {
@@ -93,9 +96,9 @@ final class NodeIdentityTest {
 
         await("an alarm on n1", () -> cluster.check("n1").contains("FOREIGN_CLUSTER"));
         await("an alarm on n2", () -> cluster.check("n2").contains("FOREIGN_CLUSTER"));
-        assertEquals(3, cluster.tell("n1", "node", "reset", "--yes").code());
+        assertEquals(3, cluster.attempt("n1", "node", "reset", "--yes").code());
         cluster.kill(List.of("n1"));
-        assertEquals(1, cluster.tell("n1", "node", "reset").code());
+        assertEquals(1, cluster.attempt("n1", "node", "reset").code());
         assertTrue(
                 cluster.run("n1", Runbook.command("FOREIGN_CLUSTER"))
                         .contains(GROUP + ".removed-1"));
@@ -151,7 +154,10 @@ final class NodeIdentityTest {
         assertEquals(3, cluster.group("n3").path("inSync").size());
     }
 
-    /** n2 is a day ahead from its start, and depends on the route between n2 and n3. */
+    /**
+     * Restarts n2 with its clock one day ahead and makes it the master. Then kills n1, so that the
+     * group depends on the connection between n2 and n3.
+     */
     private void masterWithAWrongClockKeepsItsTimers() throws Exception {
         long dueMs = System.currentTimeMillis() + Duration.ofHours(10).toMillis();
         try (Waystation client = cluster.connect();
@@ -167,7 +173,8 @@ final class NodeIdentityTest {
         cluster.awaitSuccess("n3", "broker-group", "hand-over", GROUP, "n2");
         cluster.kill(List.of("n1"));
 
-        // Timers fire in the order of their times, so this one would follow the others.
+        // Timers fire in order of due time, so any ten-hour timer that fired early precedes this
+        // one.
         try (Waystation client = cluster.connect();
                 Producer producer = client.producer(ProducerOptions.group("timers"))) {
             await(
@@ -205,7 +212,7 @@ final class NodeIdentityTest {
         acknowledged.addAll(bodies);
     }
 
-    /** Every name server must lead to the master. */
+    /** Asserts that all acknowledged messages can be read through each node's name server. */
     private void assertAllReadable() {
         for (String node : NAMES) {
             Awaitility.await("routes at " + node)

@@ -37,7 +37,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 
-/** Nodes whose {@code data/} returns as an older copy, or on another volume. */
+/** Tests nodes that restart with an older copy of {@code data/}, or with it on another volume. */
 @Tag("full")
 @Tag("recovery")
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq", disabledReason = "own cluster")
@@ -45,15 +45,15 @@ final class OlderDiskTest {
     private static final String TOPIC = "Orders";
     private static final int MESSAGES = 1_000;
 
-    /** So that a slow start of the third node is still within the wait. */
+    /** Makes the controller wait for the third node even if that node starts slowly. */
     private static final Map<String, String> LONG_WAIT =
             Map.of("controller.recoveryWaitMs", "600000");
 
     private final Set<String> acknowledged = new TreeSet<>();
 
     /**
-     * n2 misses the last messages, so neither the replicas nor the voters of n1 and n2 know of
-     * them.
+     * Node n2 is down during the last sends and n1 is rolled back, so only n3's replica and voter
+     * have any record of those messages.
      */
     @ParameterizedTest
     @ValueSource(strings = {"sync", "async", "raft"})
@@ -176,7 +176,7 @@ final class OlderDiskTest {
         assertEquals(0, copy.waitFor());
     }
 
-    /** Creates the directory on another file system than the nodes' homes. */
+    /** Creates a temporary directory on a different file system from the nodes' homes. */
     static final class InMemory implements TempDirFactory {
         @Override
         public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test)

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The store of a removed replica is in the quarantine, and every node can act on it. */
+/** Tests that the store of a removed replica is quarantined and can be managed from any node. */
 @Tag("full")
 @Tag("recovery")
 final class RetainedStoreTest {

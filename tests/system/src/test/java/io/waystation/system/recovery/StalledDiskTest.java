@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
-/** Every fsync of the node that is both master and controller leader blocks. */
+/** Tests failover when every fsync blocks on the node that is both master and controller leader. */
 @Tag("full")
 @Tag("recovery")
 final class StalledDiskTest {
@@ -72,7 +72,7 @@ final class StalledDiskTest {
         }
     }
 
-    /** The calls continue when the returned process ends. */
+    /** Blocks the node's fsync calls with {@code strace} until the returned process ends. */
     private static Process blockFsyncs(ThreeNodes nodes, String node) throws IOException {
         long pid =
                 nodes.cluster().status().nodes().stream()

@@ -1,4 +1,4 @@
-/** Recovery from accidents, on real nodes. */
+/** Tests of recovery from disk failures and operator errors, on real nodes. */
 @NullMarked
 package io.waystation.system.recovery;
 

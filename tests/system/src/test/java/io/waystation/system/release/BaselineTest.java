@@ -17,7 +17,10 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Everything that a release offered to programs is still there. Additions pass. */
+/**
+ * Checks that each release's Java API, commands, flags and settings still exist. Additions are
+ * allowed.
+ */
 final class BaselineTest {
 
     static Stream<Arguments> modules() {

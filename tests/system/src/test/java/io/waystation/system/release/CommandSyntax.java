@@ -51,7 +51,10 @@ final class CommandSyntax {
         }
     }
 
-    /** One line for each accepted number of values, so that accepting more is an addition. */
+    /**
+     * Adds one line for each accepted number of values, so that accepting more values only adds
+     * lines.
+     */
     private static void describeArgument(String name, Object argument, Set<String> lines)
             throws ReflectiveOperationException {
         Object arity = call(argument, "arity");
@@ -62,7 +65,10 @@ final class CommandSyntax {
         }
     }
 
-    /** Picocli belongs to the release's class loader. */
+    /**
+     * Calls a picocli method by reflection, because picocli is loaded by the release's class
+     * loader.
+     */
     private static Object call(Object target, String method) throws ReflectiveOperationException {
         return target.getClass().getMethod(method).invoke(target);
     }

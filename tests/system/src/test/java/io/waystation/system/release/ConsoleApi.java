@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
 
-/** A node's HTTP API, used as the administrator of the test data. */
+/** A client of a node's HTTP API that signs in as the fixtures' administrator. Not thread-safe. */
 public final class ConsoleApi implements AutoCloseable {
 
     /** The name of both the console account and the client user. */

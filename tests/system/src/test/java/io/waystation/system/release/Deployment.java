@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Node processes that can each run either release. With strategy single, one standalone node. */
+/**
+ * Node processes, each of which can run an earlier or the current release. There are three nodes,
+ * or one standalone node with the strategy {@code single}.
+ */
 final class Deployment implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -33,7 +36,7 @@ final class Deployment implements AutoCloseable {
 
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(1);
 
-    /** What either release logs when it cannot decode something. */
+    /** Matches the log lines of any release about a message or record that it cannot decode. */
     private static final Pattern UNDECODABLE =
             Pattern.compile(
                     "not understood|this version does not know|newer release|dropped a"
@@ -49,31 +52,31 @@ final class Deployment implements AutoCloseable {
                     "broker.timer.daysMax",
                     "36500");
 
-    private final Path folder;
+    private final Path directory;
     private Release release;
     private LocalCluster cluster;
 
-    Deployment(Release release, String strategy, int groups, Path folder) {
+    Deployment(Release release, String strategy, int groups, Path directory) {
         this(
                 release,
                 new ClusterPlan(
                         strategy.equals(ClusterPlan.SINGLE) ? 1 : 3, groups, strategy, SETTINGS),
-                folder);
+                directory);
     }
 
-    private Deployment(Release release, ClusterPlan plan, Path folder) {
-        this.folder = folder;
+    private Deployment(Release release, ClusterPlan plan, Path directory) {
+        this.directory = directory;
         this.release = release;
-        cluster = LocalCluster.create(folder, plan, release.program(), line -> {});
+        cluster = LocalCluster.create(directory, plan, release.program(), line -> {});
     }
 
     /** Returns the linked one-node clusters a1 and b1. */
-    static Deployment ofTwoSites(Release release, String strategy, Path folder) {
+    static Deployment ofTwoSites(Release release, String strategy, Path directory) {
         return new Deployment(
-                release, new ClusterPlan(1, 1, strategy, SETTINGS, SiteLayout.TWO), folder);
+                release, new ClusterPlan(1, 1, strategy, SETTINGS, SiteLayout.TWO), directory);
     }
 
-    /** Retries through elections and slow starts. */
+    /** Returns a wait that ignores exceptions, to retry during elections and node starts. */
     static ConditionFactory eventually() {
         return Awaitility.await()
                 .atMost(TIMEOUT)
@@ -92,8 +95,8 @@ final class Deployment implements AutoCloseable {
         return release;
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     List<String> nodes() {
@@ -118,11 +121,12 @@ final class Deployment implements AutoCloseable {
     }
 
     /**
-     * A {@link LocalCluster} reads the program and the nodes' client keys only when it is opened.
+     * Reopens the {@link LocalCluster}, which reads the program path and the nodes' client keys
+     * only when it is opened.
      */
     void reopen() {
         cluster.close();
-        cluster = LocalCluster.open(folder, release.program(), line -> {});
+        cluster = LocalCluster.open(directory, release.program(), line -> {});
     }
 
     /** Runs an idempotent command on the first node until it succeeds. */
@@ -134,7 +138,7 @@ final class Deployment implements AutoCloseable {
     String runAt(String node, String... command) {
         return eventually()
                 .atMost(COMMAND_TIMEOUT)
-                .until(() -> release.run(folder.resolve(node), command), output -> true);
+                .until(() -> release.run(directory.resolve(node), command), output -> true);
     }
 
     int featureLevel(String node) throws IOException {
@@ -165,7 +169,7 @@ final class Deployment implements AutoCloseable {
                             () -> api.get("/tls").path("nodes").findValuesAsText("mode"),
                             Collections.nCopies(nodes().size(), mode)::equals);
         }
-        Files.writeString(folder.resolve(Fixture.AUTHORITY), run("tls", "ca"));
+        Files.writeString(directory.resolve(Fixture.AUTHORITY), run("tls", "ca"));
         cluster.awaitInSync(TIMEOUT);
     }
 
@@ -176,12 +180,12 @@ final class Deployment implements AutoCloseable {
     }
 
     List<String> log(String node) throws IOException {
-        return Files.readAllLines(folder.resolve(node).resolve("log/waystation.log"));
+        return Files.readAllLines(directory.resolve(node).resolve("log/waystation.log"));
     }
 
     /** Runs a command of the current release once. */
     Outcome attempt(String node, String... command) {
-        return CommandLine.tell(folder.resolve(node), command);
+        return CommandLine.tell(directory.resolve(node), command);
     }
 
     Waystation connect() {
@@ -195,7 +199,7 @@ final class Deployment implements AutoCloseable {
     }
 
     ConsoleApi api() throws IOException {
-        return new ConsoleApi(folder.resolve(nodes().getFirst()));
+        return new ConsoleApi(directory.resolve(nodes().getFirst()));
     }
 
     @Override

@@ -55,7 +55,10 @@ final class ExitCodes {
         return release.recorded().resolve("exit-codes.txt");
     }
 
-    /** Runs each command of a release with a tree's program, and returns one line for it. */
+    /**
+     * Runs the commands that {@code commands} supports with the program of {@code release}, and
+     * returns one line with the exit code for each.
+     */
     static List<String> describe(Released commands, Release release, Deployment nodes)
             throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
@@ -66,14 +69,14 @@ final class ExitCodes {
         for (String command : running) {
             lines.add(
                     release.exitCode(
-                                    nodes.folder().resolve(Deployment.FIRST),
+                                    nodes.directory().resolve(Deployment.FIRST),
                                     command.split(" ", -1))
                             + " running: "
                             + command);
         }
         for (String command : STOPPED) {
             lines.add(
-                    release.exitCode(nodes.folder().resolve("stopped"), command.split(" ", -1))
+                    release.exitCode(nodes.directory().resolve("stopped"), command.split(" ", -1))
                             + " stopped: "
                             + command);
         }

@@ -30,37 +30,40 @@ import java.util.zip.ZipOutputStream;
  */
 record Fixture(Released release, String name) {
 
-    /** Two linked sites. */
+    /** The name of the fixture with two linked sites. */
     static final String SITES = "sites";
 
-    /** The CA that clients were given; present if the nodes enforce TLS. */
+    /**
+     * The file with the CA certificate that clients trust. It exists only if the nodes enforce TLS.
+     */
     static final String AUTHORITY = "ca.pem";
 
     static final String BACKUP = "backup";
     private static final String EXPECTED = "expected.json";
 
     /**
-     * Omits the OSGi cache, the process id, the disk reserve and preallocated empty journal files.
+     * Matches the files to archive. Omits the OSGi cache, the process id, the disk reserve and
+     * preallocated empty journal files.
      */
     private static final Pattern STORED =
             Pattern.compile(
                     "expected.json|ca.pem|backup/.*|[nab][0-9]/data/(?!container/|emergency-reserve|node.state|.*/spare-).*");
 
     /**
-     * The content of a fixture.
+     * The expected content of a fixture.
      *
-     * @param responses by HTTP path, as the writing release gave them
+     * @param responses the HTTP responses of the release that wrote the fixture, by path
      */
     record Expected(SampleData data, Map<String, JsonNode> responses) {}
 
-    /** Returns stopped, empty nodes of the shape of this fixture. */
-    Deployment deploy(Release program, Path folder) {
+    /** Creates stopped, empty nodes with this fixture's topology. */
+    Deployment deploy(Release program, Path directory) {
         return name.equals(SITES)
-                ? Deployment.ofTwoSites(program, "raft", folder)
-                : new Deployment(program, name, 1, folder);
+                ? Deployment.ofTwoSites(program, "raft", directory)
+                : new Deployment(program, name, 1, directory);
     }
 
-    /** The golden file with the {@link OutputShapes} of the release on this fixture. */
+    /** Returns the golden file with the release's {@link OutputShapes} for this fixture. */
     Path shapes() {
         return release.recorded().resolve("output-" + name + ".txt");
     }
@@ -69,12 +72,12 @@ record Fixture(Released release, String name) {
         return release.recorded().resolve("home-" + name + ".zip");
     }
 
-    void pack(Path folder, Expected expected) throws IOException {
-        ThreeNodes.JSON.writeValue(folder.resolve(EXPECTED).toFile(), expected);
-        try (Stream<Path> files = Files.walk(folder);
+    void pack(Path directory, Expected expected) throws IOException {
+        ThreeNodes.JSON.writeValue(directory.resolve(EXPECTED).toFile(), expected);
+        try (Stream<Path> files = Files.walk(directory);
                 ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive()))) {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-                String entry = folder.relativize(file).toString();
+                String entry = directory.relativize(file).toString();
                 if (STORED.matcher(entry).matches()) {
                     zip.putNextEntry(new ZipEntry(entry));
                     Files.copy(file, zip);
@@ -83,21 +86,21 @@ record Fixture(Released release, String name) {
         }
     }
 
-    Expected unpack(Path folder) throws IOException {
+    Expected unpack(Path directory) throws IOException {
         try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive()))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = folder.resolve(entry.getName());
+                Path file = directory.resolve(entry.getName());
                 Files.createDirectories(file.getParent());
                 Files.copy(zip, file);
             }
         }
-        return ThreeNodes.JSON.readValue(folder.resolve(EXPECTED).toFile(), Expected.class);
+        return ThreeNodes.JSON.readValue(directory.resolve(EXPECTED).toFile(), Expected.class);
     }
 
     /** Starts the nodes on this fixture and checks all of its content. */
     void openAndVerify(Deployment nodes) throws Exception {
-        Expected expected = unpack(nodes.folder());
-        assumeValid(nodes.folder().resolve(AUTHORITY));
+        Expected expected = unpack(nodes.directory());
+        assumeValid(nodes.directory().resolve(AUTHORITY));
         startAndVerify(nodes, expected);
     }
 
@@ -147,7 +150,8 @@ record Fixture(Released release, String name) {
                                         () -> path + ": " + actual + " lacks " + recorded);
                             });
             if (name.equals(SITES)) {
-                // The data is verified at the site that has only mirrored it.
+                // Switch over, so that the data is verified at the site that received it by
+                // mirroring.
                 nodes.switchOver("b");
             }
             expected.data().verify(client);
@@ -157,7 +161,10 @@ record Fixture(Released release, String name) {
         }
     }
 
-    /** Additional fields and elements are permitted. */
+    /**
+     * Returns whether {@code actual} contains {@code recorded}. Additional fields and elements are
+     * allowed.
+     */
     private static boolean contains(JsonNode actual, JsonNode recorded) {
         if (recorded.isArray()) {
             return recorded.valueStream()

@@ -64,7 +64,7 @@ record JmsData(Deployment nodes, Release provider, String name) {
     }
 
     private void run(String step) throws IOException, InterruptedException {
-        Path authority = nodes.folder().resolve(Fixture.AUTHORITY);
+        Path authority = nodes.directory().resolve(Fixture.AUTHORITY);
         String url =
                 "waystation://%s?connectTimeoutMs=120000&user=%s&password=%s%s"
                         .formatted(

@@ -91,7 +91,7 @@ final class OutputShapes {
 
     private final Set<String> lines = new TreeSet<>();
 
-    /** Paths of empty arrays and maps, which say nothing about the shape of their elements. */
+    /** The paths of empty arrays and maps, for which the shape of the elements is unknown. */
     private final Set<String> empty = new TreeSet<>();
 
     OutputShapes(Fixture fixture, Deployment nodes) throws IOException, InterruptedException {
@@ -122,7 +122,7 @@ final class OutputShapes {
     /** Adds the metrics of all nodes, because some are reported by masters only. */
     private void addMetrics(Deployment nodes) throws IOException, InterruptedException {
         for (String node : nodes.nodes()) {
-            try (ConsoleApi api = new ConsoleApi(nodes.folder().resolve(node))) {
+            try (ConsoleApi api = new ConsoleApi(nodes.directory().resolve(node))) {
                 for (String line : api.metrics().lines().toList()) {
                     Matcher sample = METRIC.matcher(line);
                     if (sample.matches()) {
@@ -177,7 +177,7 @@ final class OutputShapes {
         return lines;
     }
 
-    /** Returns the lines of a golden file that no longer hold. */
+    /** Returns the lines of a golden file that the current output lacks. */
     List<String> missingOf(List<String> golden) {
         return golden.stream()
                 .filter(line -> !lines.contains(line) && empty.stream().noneMatch(line::startsWith))

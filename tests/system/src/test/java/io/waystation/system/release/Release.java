@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** An installed tree: that of this build, or that of a {@link Released} commit. */
+/** An installation directory of the current build or of a {@link Released} commit. */
 record Release(Path tree) {
 
     static final Release CURRENT = new Release(Locations.installation());
 
     private static final long COMMAND_MINUTES_MAX = 30;
 
-    /** Builds a commit from git history, unless an earlier test has. */
+    /** Builds a commit from the Git history, unless an earlier test has already built it. */
     static synchronized Release build(String commit) throws IOException, InterruptedException {
         Path source = Locations.root().resolve("tests/system/target/release-" + commit);
         Path built = source.resolve("built");
@@ -64,7 +64,7 @@ record Release(Path tree) {
 
     /** Runs a {@code waystation} command that must succeed, and returns its standard output. */
     String run(Path home, String... arguments) throws IOException, InterruptedException {
-        // These two write to System.out, which only a separate process can capture.
+        // The status and backup commands write to System.out, so they need a separate process.
         if (equals(CURRENT) && !List.of("status", "backup").contains(arguments[0])) {
             Outcome outcome = CommandLine.tell(home, arguments);
             assertEquals(0, outcome.code(), () -> List.of(arguments) + ": " + outcome);

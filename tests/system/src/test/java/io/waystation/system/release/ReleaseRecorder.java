@@ -49,32 +49,34 @@ final class ReleaseRecorder {
     }
 
     @Test
-    void standalone(@TempDir Path folder) throws Exception {
-        record(new Fixture(RELEASE, "single"), folder);
+    void standalone(@TempDir Path directory) throws Exception {
+        record(new Fixture(RELEASE, "single"), directory);
     }
 
     @Test
-    void sync(@TempDir Path folder) throws Exception {
-        record(new Fixture(RELEASE, "sync"), folder);
+    void sync(@TempDir Path directory) throws Exception {
+        record(new Fixture(RELEASE, "sync"), directory);
     }
 
     @Test
-    void raft(@TempDir Path folder) throws Exception {
-        record(new Fixture(RELEASE, "raft"), folder);
+    void raft(@TempDir Path directory) throws Exception {
+        record(new Fixture(RELEASE, "raft"), directory);
     }
 
     @Test
-    void sites(@TempDir Path folder) throws Exception {
-        record(new Fixture(RELEASE, Fixture.SITES), folder);
+    void sites(@TempDir Path directory) throws Exception {
+        record(new Fixture(RELEASE, Fixture.SITES), directory);
     }
 
-    /** Adds the requests that {@link OutputShapes} has gained, without replacing the fixtures. */
+    /**
+     * Records the requests that were added to {@link OutputShapes}, without replacing the fixtures.
+     */
     @Test
-    void addedShapes(@TempDir Path folder) throws Exception {
+    void addedShapes(@TempDir Path directory) throws Exception {
         for (String name :
                 System.getProperty("fixtures", "single,raft,sync,sites").split(",", -1)) {
             Fixture fixture = new Fixture(RELEASE, name);
-            try (Deployment nodes = fixture.deploy(RELEASE.installed(), folder.resolve(name))) {
+            try (Deployment nodes = fixture.deploy(RELEASE.installed(), directory.resolve(name))) {
                 fixture.openAndVerify(nodes);
                 Set<String> lines = new TreeSet<>(Files.readAllLines(fixture.shapes()));
                 lines.addAll(new OutputShapes(fixture, nodes).lines());
@@ -83,9 +85,9 @@ final class ReleaseRecorder {
         }
     }
 
-    private static void record(Fixture fixture, Path folder) throws Exception {
+    private static void record(Fixture fixture, Path directory) throws Exception {
         Files.createDirectories(RELEASE.recorded());
-        try (Deployment nodes = fixture.deploy(RELEASE.installed(), folder)) {
+        try (Deployment nodes = fixture.deploy(RELEASE.installed(), directory)) {
             nodes.start();
             if (fixture.name().equals("sync")) {
                 quarantineATail(nodes);
@@ -95,7 +97,7 @@ final class ReleaseRecorder {
             assertTrue(
                     System.currentTimeMillis() < expected.data().dueMs(),
                     "the timer has already fired");
-            fixture.pack(folder, expected);
+            fixture.pack(directory, expected);
             // The release that wrote the fixture must pass the same checks as its successors.
             fixture.startAndVerify(nodes, expected);
             Files.write(fixture.shapes(), new OutputShapes(fixture, nodes).lines());
@@ -140,7 +142,7 @@ final class ReleaseRecorder {
             new JmsData(nodes, nodes.release(), "").write(api);
             SampleData data = SampleData.write(client, "", DELAY);
             if (List.of("single", "raft").contains(fixture.name())) {
-                nodes.run("backup", "create", "--to=" + nodes.folder().resolve(Fixture.BACKUP));
+                nodes.run("backup", "create", "--to=" + nodes.directory().resolve(Fixture.BACKUP));
             }
             if (!nodes.isStandalone()) {
                 nodes.cluster().awaitSameState(Deployment.GROUP, Deployment.TIMEOUT);
@@ -161,7 +163,10 @@ final class ReleaseRecorder {
         Deployment.eventually().until(() -> api.get("/topology").path("groups").size() == 1);
     }
 
-    /** The first node appends a message that its paused slaves never store, and is replaced. */
+    /**
+     * Creates a quarantined log tail: the first node appends a message that its paused slaves never
+     * store, and one of them then becomes the master.
+     */
     private static void quarantineATail(Deployment nodes) {
         LocalCluster cluster = nodes.cluster();
         List<String> slaves = List.of("n2", "n3");

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Homes and backups that earlier releases wrote open whole, and scripts see the same output. */
+/**
+ * Tests that the current release opens the homes and backups of earlier releases without loss, and
+ * that the output on which scripts rely is unchanged.
+ */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 final class ReleasedDataTest {
 
@@ -75,7 +78,8 @@ final class ReleasedDataTest {
         try (Deployment nodes = deploy(fixture)) {
             fixture.openAndVerify(nodes);
             assertSameOutput(fixture, nodes);
-            // The verification has made b the primary, and the mirror is finalized first.
+            // The verification made site b the primary. The mirror, site a, must be finalized
+            // first.
             nodes.runAt("a1", "cluster", "finalize-upgrade");
             nodes.runAt("b1", "cluster", "finalize-upgrade");
             nodes.switchOver("a");
@@ -130,7 +134,10 @@ final class ReleasedDataTest {
                                         new OutputShapes(fixture, nodes).missingOf(golden)));
     }
 
-    /** Only the controller's stored topology knows that g2 was deleted. */
+    /**
+     * Asserts that the name of the deleted group g2 cannot be reused. Only the controller's stored
+     * topology records the deletion.
+     */
     private static void assertDeletedGroupIsRemembered(Deployment nodes) {
         String create = "broker-group create %s --members=n1 --strategy=raft --dry-run";
         nodes.run(create.formatted("g3").split(" ", -1));

@@ -77,7 +77,8 @@ final class RollingUpgradeTest {
                 assertEquals(from.level(), nodes.featureLevel(Deployment.FIRST));
                 nodes.run("cluster", "finalize-upgrade");
                 load.awaitMore();
-                // The first election and the first start at the new level.
+                // This restart causes the first election and the first node start at the new
+                // feature level.
                 nodes.install(Deployment.FIRST, Release.CURRENT);
                 load.awaitMore();
                 load.check();
@@ -128,7 +129,8 @@ final class RollingUpgradeTest {
             nodes.install(node, release);
             load.awaitMore();
             if (node.equals(Deployment.FIRST) && !nodes.isStandalone()) {
-                // So that a master of each release serves slaves of the other.
+                // Move the masters here, so that each release replicates to slaves of the other
+                // release.
                 nodes.cluster()
                         .plan()
                         .placement()

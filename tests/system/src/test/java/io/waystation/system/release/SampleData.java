@@ -38,8 +38,8 @@ import java.util.stream.Collectors;
  *
  * @param name the prefix of all topics and groups
  * @param messages every field of the ordinary messages, as the writing release returned them
- * @param dueMs when the near timer fires and the POP receipts expire
- * @param recallHandle of a timer that is decades away
+ * @param dueMs the time at which the near timer fires and the POP receipts expire
+ * @param recallHandle the recall handle of a timer that is due in decades
  */
 record SampleData(String name, List<String> messages, long dueMs, String recallHandle) {
 
@@ -111,7 +111,8 @@ record SampleData(String name, List<String> messages, long dueMs, String recallH
                                                             .queue()));
                             assertEquals(Set.of(), bodies(client, name + "Payments"));
                         });
-        // Nothing becomes due on a machine whose clock is far behind that of the fixture.
+        // Skip the deliveries if this machine's clock is so far behind that nothing becomes due in
+        // time.
         Assumptions.assumingThat(
                 dueMs - System.currentTimeMillis() < Deployment.TIMEOUT.toMillis() / 2,
                 () -> verifyDeliveries(client));

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import java.time.Duration;
 
 /**
- * Two linked sites of the second release are upgraded and finalized while a producer sends. Each
- * release is the primary of the other on the way. No send fails and nothing is lost.
+ * Upgrades and finalizes two linked sites of the second release while a producer sends. During the
+ * upgrade, each release is once the primary for a mirror on the other release. No send may fail and
+ * no message may be lost.
  */
 @Tag("full")
 @Tag("upgrade")
@@ -39,7 +40,7 @@ final class SiteUpgradeTest {
 
                 nodes.install("b1", Release.CURRENT);
                 switchOver(nodes, "b", load);
-                // What the new release wrote as the primary must not prevent a downgrade.
+                // Records that the new release wrote as the primary must not prevent a downgrade.
                 nodes.install("b1", previous);
                 nodes.install("a1", Release.CURRENT);
                 switchOver(nodes, "a", load);

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * The released write requests whose responses {@link OutputShapes} records. They can be repeated.
+ * Sends the released API's write requests, whose responses {@link OutputShapes} records. The
+ * sequence can be repeated on the same nodes.
  */
 final class WriteRequests {
     private final ConsoleApi api;
@@ -32,7 +33,7 @@ final class WriteRequests {
         post("/access-control", Map.of("on", true));
         responses.accept("POST /settings $", api.post("/settings", Map.of("backup_hours", "")));
         if (nodes.isStandalone()) {
-            post("/backups", Map.of("to", nodes.folder().resolve(name).toString()));
+            post("/backups", Map.of("to", nodes.directory().resolve(name).toString()));
         } else {
             long revision = api.get("/configuration").path("revision").asLong();
             Map<String, String> changes = Map.of("group.g1.inSyncLagMs", "" + (3_000 + revision));
@@ -45,7 +46,7 @@ final class WriteRequests {
         }
     }
 
-    /** Adds an unknown field, which the release ignores. */
+    /** Posts a request with an additional unknown field, which every release must ignore. */
     private void post(String path, Map<String, ?> fields) throws IOException, InterruptedException {
         Map<String, Object> body = new HashMap<>(fields);
         body.put("comment", "ticket 4711");

@@ -44,7 +44,7 @@ import java.util.Optional;
 
 import javax.net.ssl.SSLSocket;
 
-/** Clients of a node that enforces TLS with a certificate from a company's CA. */
+/** Tests clients of a node that enforces TLS with a certificate from an external CA. */
 class ClientTlsTest {
     @TempDir static Path directory;
     private static TlsIdentity company;

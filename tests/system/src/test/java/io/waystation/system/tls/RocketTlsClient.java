@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** Sends and pulls a message in a process of its own: RocketMQ's TLS properties are JVM-wide. */
+/**
+ * Sends and pulls a message in a separate process, because RocketMQ's TLS properties are JVM-wide.
+ */
 final class RocketTlsClient {
     private RocketTlsClient() {}
 

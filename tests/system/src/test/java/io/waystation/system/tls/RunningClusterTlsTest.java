@@ -29,7 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Follows docs/tls.md on three running nodes, while a producer sends. */
+/**
+ * Enables TLS and replaces the CA as {@code docs/tls.md} describes, on three running nodes while a
+ * producer sends.
+ */
 @Tag("full")
 @Tag("cluster")
 class RunningClusterTlsTest {

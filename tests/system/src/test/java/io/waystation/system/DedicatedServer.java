@@ -6,12 +6,12 @@ import io.waystation.system.server.ServerSettings;
 
 import org.jspecify.annotations.Nullable;
 
-/** A server with settings of its own for the tests of one class, started on first use. */
-final class OwnServer implements AutoCloseable {
+/** A server with custom settings for one test class, started on first use. Thread-safe. */
+final class DedicatedServer implements AutoCloseable {
     private final ServerSettings settings;
     private @Nullable MessageServer running;
 
-    OwnServer(ServerSettings settings) {
+    DedicatedServer(ServerSettings settings) {
         this.settings = settings;
     }
 
