@@ -1,5 +1,6 @@
 package io.waystation.system;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.system.client.Admin;
@@ -48,7 +49,7 @@ abstract class ClientTest {
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** Matches the timeout exceptions that {@code mqadmin} prints. */
-    private static final Pattern TOO_SLOW =
+    private static final Pattern MQADMIN_TIMEOUT =
             Pattern.compile("Remoting(Timeout|TooMuchRequest)Exception");
 
     private static final AtomicInteger NAMES = new AtomicInteger();
@@ -147,13 +148,13 @@ abstract class ClientTest {
     }
 
     /**
-     * Runs a command of RocketMQ's {@code mqadmin} and returns its output. Repeats the command if
-     * the tool times out, which it does after 3 to 5 s.
+     * Runs a command of RocketMQ's {@code mqadmin} and returns its output. Fails if the tool times
+     * out, which it does after 3 to 5 s.
      */
     static String mqadmin(RocketClient client, String... command) {
-        return await().until(
-                        () -> client.mqadmin(command),
-                        printed -> !TOO_SLOW.matcher(printed).find());
+        String output = client.mqadmin(command);
+        assertFalse(MQADMIN_TIMEOUT.matcher(output).find(), output);
+        return output;
     }
 
     /**

@@ -50,9 +50,7 @@ final class CommandLineTest extends ClientTest {
 
         Outcome browsed = runProcess("", "receive", topic);
         List<String> stored = browsed.out().lines().sorted().toList();
-        // A send without a response within half of --timeout is retried, so duplicates are
-        // possible.
-        assertEquals(List.of("body 1", "body 2", "body 3"), stored.stream().distinct().toList());
+        assertEquals(List.of("body 1", "body 2", "body 3"), stored);
         Outcome tagged = runProcess("", "receive", topic, "--tags", "A", "--json");
         assertEquals("body 1", new ObjectMapper().readTree(tagged.out()).get("body").asText());
 

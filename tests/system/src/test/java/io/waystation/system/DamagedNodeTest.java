@@ -144,8 +144,7 @@ final class DamagedNodeTest extends ClientTest {
 
     private void assertSendsAndReads() {
         Producer producer = connect(ClientVersion.V5_5_0).producer("P-later-" + group);
-        await().ignoreExceptions()
-                .until(() -> producer.send(Outgoing.of(topic, "later"), queue).ok());
+        assertTrue(producer.send(Outgoing.of(topic, "later"), queue).ok());
         assertEquals("later", read(COUNT).getFirst());
     }
 

@@ -34,10 +34,10 @@ final class DelayedDeliveryTest extends ClientTest {
     private static final long LEVEL_1_MS = 1_000;
     private static final long LEVEL_2_MS = 5_000;
 
-    /** The initial delay of a message that the test recalls before it is due. */
-    private static final long SOON_MS = 3_000;
+    /** The delay of a message that the test recalls before it is due. */
+    private static final long SOON_MS = 5_000;
 
-    /** The initial delay of a recalled message in the test that also kills the server. */
+    /** The delay of a recalled message in the test that also kills the server. */
     private static final long AFTER_KILL_MS = 9_000;
 
     private static final int MESSAGE_ILLEGAL = 13;
@@ -120,7 +120,7 @@ final class DelayedDeliveryTest extends ClientTest {
         RocketClient client = connect(version);
         emptyQueue(client);
         Producer producer = client.producer("P-" + group);
-        Recalled recalled = recallInTime(producer, SOON_MS);
+        Recalled recalled = sendAndRecall(producer, SOON_MS);
         assertRecallRefused(() -> producer.recall(topic, recalled.handle()));
         String other =
                 producer.sendRecallable(
@@ -135,7 +135,7 @@ final class DelayedDeliveryTest extends ClientTest {
         RocketClient client = connect(version);
         emptyQueue(client);
         Producer producer = client.producer("P-" + group);
-        Recalled before = recallInTime(producer, AFTER_KILL_MS);
+        Recalled before = sendAndRecall(producer, AFTER_KILL_MS);
         long laterMs = before.dueMs() + TimeUnit.HOURS.toMillis(1);
         String after = producer.sendRecallable(Outgoing.of(topic, "b").deliveredAt(laterMs));
         long dueMs = before.dueMs() + 1;
@@ -156,23 +156,13 @@ final class DelayedDeliveryTest extends ClientTest {
     /** A message that was recalled before it was due. */
     private record Recalled(String body, String handle, long dueMs) {}
 
-    /**
-     * Sends a timer message and recalls it. Doubles the delay and repeats if the message was
-     * delivered first.
-     */
-    private Recalled recallInTime(Producer producer, long firstMs) {
-        for (long afterMs = firstMs; ; afterMs *= 2) {
-            String body = "recalled before " + afterMs + " ms";
-            long dueMs = System.currentTimeMillis() + afterMs;
-            String handle = producer.sendRecallable(Outgoing.of(topic, body).deliveredAt(dueMs));
-            try {
-                assertFalse(producer.recall(topic, handle).isEmpty());
-                return new Recalled(body, handle, dueMs);
-            } catch (ClientFailure late) {
-                assertEquals(ILLEGAL_OPERATION, late.code(), late::toString);
-                assertTrue(System.currentTimeMillis() >= dueMs, "over before its time");
-            }
-        }
+    /** Sends a timer message that is due after {@code delayMs}, and recalls it. */
+    private Recalled sendAndRecall(Producer producer, long delayMs) {
+        String body = "recalled";
+        long dueMs = System.currentTimeMillis() + delayMs;
+        String handle = producer.sendRecallable(Outgoing.of(topic, body).deliveredAt(dueMs));
+        assertFalse(producer.recall(topic, handle).isEmpty());
+        return new Recalled(body, handle, dueMs);
     }
 
     private static void assertRecallRefused(Executable recall) {

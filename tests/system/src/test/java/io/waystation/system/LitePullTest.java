@@ -104,13 +104,10 @@ final class LitePullTest extends ClientTest {
     private void commitUpTo(RocketClient client, QueueRef queue, long offset) {
         LiteConsumer consumer = client.assigned(group, List.of(queue), "*");
         poll(consumer, COUNT);
+        consumer.commit(queue, offset);
         // The client commits without waiting for a response.
         PullConsumer tool = client.pullConsumer(group);
-        await().until(
-                        () -> {
-                            consumer.commit(queue, offset);
-                            return tool.committed(queue) == offset;
-                        });
+        await().until(() -> tool.committed(queue) == offset);
         tool.close();
         consumer.close();
     }

@@ -76,7 +76,7 @@ final class LongPollingTest extends ClientTest {
             long startNs = System.nanoTime();
             CompletableFuture<Pulled> waiting =
                     CompletableFuture.supplyAsync(
-                            () -> pullUntilFound(consumer, queue, "*", offset));
+                            () -> consumer.pullOrWait(queue, "*", offset, 32));
             assertHeld(waiting);
             producer.send(Outgoing.of(topic, "wakes " + i), queue);
             Pulled pulled = awaitArrival(waiting, startNs);
@@ -94,8 +94,8 @@ final class LongPollingTest extends ClientTest {
     }
 
     /**
-     * Pulls until messages are found. The server may first respond that there is no new or no
-     * matching message.
+     * Pulls until messages are found. The server responds without a match if a message with another
+     * tag arrives before it holds the pull.
      */
     private static Pulled pullUntilFound(
             PullConsumer consumer, QueueRef queue, String expression, long offset) {

@@ -13,11 +13,9 @@ import io.waystation.system.client.Received;
 import io.waystation.system.client.RocketClient;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -62,9 +60,11 @@ final class OrderlyTest extends ClientTest {
 
         killServerUnderClients();
         received.clear();
-        for (String body : numbers(COUNT, 2 * COUNT)) {
-            await().ignoreExceptions()
-                    .until(() -> producer.send(Outgoing.of(topic, body), queue).ok());
+        // Only the first send may fail, while the producer reconnects.
+        Outgoing first = Outgoing.of(topic, Integer.toString(COUNT));
+        await().ignoreExceptions().until(() -> producer.send(first, queue).ok());
+        for (String body : numbers(COUNT + 1, 2 * COUNT)) {
+            assertTrue(producer.send(Outgoing.of(topic, body), queue).ok());
         }
         await().until(() -> bodies().containsAll(numbers(COUNT, 2 * COUNT)));
         List<String> fresh =
@@ -88,13 +88,9 @@ final class OrderlyTest extends ClientTest {
                 });
         fill(client, queue, "", 3);
         await().until(() -> bodies().contains("2"));
-        // The client may exceed the retry limit if its request to dead-letter the message times
-        // out.
-        List<String> numbers = bodies().stream().filter(this::isNumber).toList();
-        assertEquals(List.of("0", "1", "2"), numbers.stream().distinct().toList());
-        assertTrue(Collections.frequency(numbers, "1") >= 2, numbers::toString);
         assertEquals(
-                Set.of("1"), Set.copyOf(Reading.bodies(Reading.topic(client, "%DLQ%" + group, 1))));
+                List.of("0", "1", "1", "2"), bodies().stream().filter(this::isNumber).toList());
+        assertEquals(List.of("1"), Reading.bodies(Reading.topic(client, "%DLQ%" + group, 1)));
     }
 
     /**

@@ -118,8 +118,7 @@ final class OwnClientTest extends ClientTest {
         // The client stays open and must reconnect automatically.
         Set<String> second = ConcurrentHashMap.newKeySet();
         client.consumer(options(), message -> second.add(message.text()));
-        Message last = Message.of(topic, "after");
-        await().ignoreExceptions().until(() -> producer(client).send(last) != null);
+        producer(client).send(Message.of(topic, "after"));
         await().until(() -> second.contains("after"));
         assertEquals(Set.of("after"), second, "delivered again");
     }

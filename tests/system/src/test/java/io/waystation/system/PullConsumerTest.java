@@ -9,6 +9,7 @@ import io.waystation.system.client.Pulled;
 import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.Received;
 import io.waystation.system.client.RocketClient;
+import io.waystation.system.server.ServerKind;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -130,10 +131,14 @@ final class PullConsumerTest extends ClientTest {
     }
 
     /**
-     * Commits an offset. Retries, because the server refuses a group's offsets until the consumer's
-     * first heartbeat.
+     * Commits an offset. Retries only with RocketMQ, which refuses a group's offsets until the
+     * consumer's first heartbeat.
      */
     private static void commit(PullConsumer consumer, QueueRef queue, long offset) {
+        if (ServerKind.chosen() == ServerKind.WAYSTATION) {
+            consumer.commit(queue, offset);
+            return;
+        }
         await().ignoreExceptions()
                 .until(
                         () -> {

@@ -128,9 +128,10 @@ final class PushClusteringTest extends ClientTest {
         awaitShared(producer.queues(topic), one, two);
         killServerUnderClients();
 
-        Set<String> sent = new HashSet<>();
-        await().ignoreExceptions().until(() -> sent.addAll(send(producer, "after")));
-        awaitReceived(sent);
+        // Only the first send may fail, while the producer reconnects.
+        await().ignoreExceptions()
+                .until(() -> producer.send(Outgoing.of(topic, "reconnects")).ok());
+        awaitReceived(send(producer, "after"));
         awaitShared(producer.queues(topic), one, two);
     }
 

@@ -57,30 +57,18 @@ final class RetryTest extends ClientTest {
                 PushOptions.of(group, topic).retriedAtMost(2), message -> !deliveries.add(message));
         String deadLetters = "%DLQ%" + group;
         List<Received> dead = Reading.topic(client, deadLetters, 1);
-        assertEquals(Set.of("fails"), Set.copyOf(Reading.bodies(dead)));
+        assertEquals(List.of("fails"), Reading.bodies(dead));
         List<Received> all = List.copyOf(deliveries);
-        assertEquals(
-                List.of(0, 1, 2), all.stream().map(Received::reconsumeTimes).distinct().toList());
-        Received first = firstDelivery(all, 0);
-        Received second = firstDelivery(all, 1);
-        Received third = firstDelivery(all, 2);
+        assertEquals(List.of(0, 1, 2), all.stream().map(Received::reconsumeTimes).toList());
+        Received first = all.get(0);
+        Received second = all.get(1);
+        Received third = all.get(2);
         assertTrue(second.storedMs() - first.storedMs() >= FIRST_MS, "first retry early");
         assertTrue(third.storedMs() - second.storedMs() >= SECOND_MS, "second early");
         assertEquals(topic, third.queue().topic(), "a retry has the original topic");
         assertEquals(first.msgId(), dead.getFirst().msgId());
         assertEquals("A", dead.getFirst().tags());
         assertEquals(topic, dead.getFirst().properties().get("RETRY_TOPIC"));
-    }
-
-    /**
-     * Returns the first delivery with the given retry count. A count can occur twice, because the
-     * client resends the message if its send-back request times out after 5 s.
-     */
-    private static Received firstDelivery(List<Received> all, int retries) {
-        return all.stream()
-                .filter(message -> message.reconsumeTimes() == retries)
-                .findFirst()
-                .orElseThrow();
     }
 
     @EachVersion

@@ -10,6 +10,7 @@ import io.waystation.system.client.Outgoing;
 import io.waystation.system.client.Producer;
 import io.waystation.system.client.ProducerOptions;
 import io.waystation.system.client.PushOptions;
+import io.waystation.system.client.RocketClient;
 import io.waystation.system.client.Sent;
 
 import org.junit.jupiter.api.Tag;
@@ -23,7 +24,7 @@ import java.util.stream.IntStream;
 /** Tests the basic path end to end: send, receive, kill the server, and read the messages back. */
 final class SendAndReceiveTest extends ClientTest {
     private static final int COUNT = 50;
-    private static final int SEND_TIMEOUT_MS = 1500;
+    private static final int SEND_TIMEOUT_MS = 5_000;
 
     @EachClient
     void deliversWhatWasSent(ClientVersion version) {
@@ -55,11 +56,12 @@ final class SendAndReceiveTest extends ClientTest {
 
     @EachVersion
     void resumesAfterAServerPause(ClientVersion version) {
+        RocketClient client = connect(version);
+        // Creating the topic first leaves less work for the send with the short timeout.
+        emptyQueue(client);
         Producer producer =
-                connect(version)
-                        .producer(ProducerOptions.of(group).retries(0).timeoutMs(SEND_TIMEOUT_MS));
-        // The first send can exceed this producer's short timeout.
-        await().ignoreExceptions().until(() -> producer.send(Outgoing.of(topic, "before")).ok());
+                client.producer(ProducerOptions.of(group).retries(0).timeoutMs(SEND_TIMEOUT_MS));
+        assertTrue(producer.send(Outgoing.of(topic, "before")).ok());
         server().pause();
         try {
             assertThrows(ClientFailure.class, () -> producer.send(Outgoing.of(topic, "meanwhile")));
