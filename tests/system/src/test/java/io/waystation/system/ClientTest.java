@@ -41,12 +41,12 @@ import java.util.stream.Stream;
  * test, and gives each test its own topic and group name.
  */
 @ExtendWith(LogOnFailure.class)
-abstract class ClientTest {
+public abstract class ClientTest {
     /**
      * The timeout of each wait, which only detects hangs. It spans several rebalances, because
      * clients rebalance every 20 s and repeat a failed request only in the next round.
      */
-    static final Duration TIMEOUT = Duration.ofMinutes(3);
+    protected static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** Matches the timeout exceptions that {@code mqadmin} prints. */
     private static final Pattern MQADMIN_TIMEOUT =
@@ -57,8 +57,8 @@ abstract class ClientTest {
     private static final RestartBarrier RESTARTS = new RestartBarrier();
 
     private final List<RocketClient> connected = new ArrayList<>();
-    String topic = "";
-    String group = "";
+    protected String topic = "";
+    protected String group = "";
 
     @BeforeEach
     void chooseNames(TestInfo test) {
@@ -81,7 +81,7 @@ abstract class ClientTest {
         }
     }
 
-    void closeClients() {
+    protected void closeClients() {
         // Each close waits for the client's threads, so the clients are closed in parallel.
         try (ExecutorService executor = Executors.newCachedThreadPool()) {
             CompletableFuture.allOf(
@@ -94,19 +94,19 @@ abstract class ClientTest {
     }
 
     /** Returns the shared server. A test class overrides this method to use a dedicated one. */
-    MessageServer server() {
+    protected MessageServer server() {
         return SharedServer.get();
     }
 
     /** Connects a client that is closed after the test. */
-    final RocketClient connect(ClientVersion version) {
+    protected final RocketClient connect(ClientVersion version) {
         RocketClient client = version.connect(server().nameServer());
         connected.add(client);
         return client;
     }
 
     /** Connects a client with credentials. The client is closed after the test. */
-    final RocketClient connect(ClientVersion version, Identity identity) {
+    protected final RocketClient connect(ClientVersion version, Identity identity) {
         RocketClient client = version.connect(server().nameServer(), identity);
         connected.add(client);
         return client;
@@ -116,19 +116,19 @@ abstract class ClientTest {
      * Kills the server with SIGKILL and restarts it. Closes the clients first, so that their state
      * cannot hide a loss on the server.
      */
-    final void killServer() {
+    protected final void killServer() {
         server().settle();
         closeClients();
         killServerUnderClients();
     }
 
     /** Kills the server with SIGKILL and restarts it while the clients stay open. */
-    final void killServerUnderClients() {
+    protected final void killServerUnderClients() {
         RESTARTS.killAndRestart(server());
     }
 
     /** Creates the topic by sending one message, and returns a queue that is still empty. */
-    final QueueRef emptyQueue(RocketClient client) {
+    protected final QueueRef emptyQueue(RocketClient client) {
         Producer producer = client.producer("P-empty-" + group);
         QueueRef used = producer.send(Outgoing.of(topic, "creates the topic")).queue();
         await().ignoreExceptions().until(() -> producer.queues(topic).size() > 1);
@@ -139,7 +139,7 @@ abstract class ClientTest {
     }
 
     /** Sends {@code count} messages to one queue in order, with the numbers from 0 as bodies. */
-    final void fill(RocketClient client, QueueRef queue, String tag, int count) {
+    protected final void fill(RocketClient client, QueueRef queue, String tag, int count) {
         Producer producer = client.producer("P-fill-" + group);
         for (String body : numbers(0, count)) {
             Sent sent = producer.send(Outgoing.of(topic, body).tagged(tag), queue);
@@ -151,7 +151,7 @@ abstract class ClientTest {
      * Runs a command of RocketMQ's {@code mqadmin} and returns its output. Fails if the tool times
      * out, which it does after 3 to 5 s.
      */
-    static String mqadmin(RocketClient client, String... command) {
+    protected static String mqadmin(RocketClient client, String... command) {
         String output = client.mqadmin(command);
         assertFalse(MQADMIN_TIMEOUT.matcher(output).find(), output);
         return output;
@@ -161,7 +161,7 @@ abstract class ClientTest {
      * Waits until the server reports no lag for the test's group and topic. Clients commit offsets
      * without waiting for a response, so until then a consumed message can be redelivered.
      */
-    final void awaitConsumed(RocketClient client, PushConsumer consumer) {
+    protected final void awaitConsumed(RocketClient client, PushConsumer consumer) {
         Admin admin = client.admin();
         await().ignoreExceptions()
                 .until(
@@ -175,7 +175,7 @@ abstract class ClientTest {
      * Returns whether each queue is assigned to exactly one consumer and both consumers have a
      * queue.
      */
-    static boolean areShared(List<QueueRef> queues, PushConsumer one, PushConsumer two) {
+    protected static boolean areShared(List<QueueRef> queues, PushConsumer one, PushConsumer two) {
         List<QueueRef> ofOne = one.assigned();
         List<QueueRef> ofTwo = two.assigned();
         return !ofOne.isEmpty()
@@ -187,7 +187,7 @@ abstract class ClientTest {
      * Returns the repeated deliveries of the same queue and offset. Equal bodies do not prove a
      * redelivery, because a producer that loses its connection resends messages that may be stored.
      */
-    static List<Received> redelivered(Collection<Received> received) {
+    protected static List<Received> redelivered(Collection<Received> received) {
         Set<String> places = new HashSet<>();
         return received.stream()
                 .filter(it -> !places.add(it.queue().id() + "@" + it.offset()))
@@ -197,11 +197,11 @@ abstract class ClientTest {
     /**
      * Returns the numbers from {@code first} (inclusive) to {@code last} (exclusive) as strings.
      */
-    static List<String> numbers(int first, int last) {
+    public static List<String> numbers(int first, int last) {
         return IntStream.range(first, last).mapToObj(Integer::toString).toList();
     }
 
-    static ConditionFactory await() {
+    public static ConditionFactory await() {
         return Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20));
     }
 }

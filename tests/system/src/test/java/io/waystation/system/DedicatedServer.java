@@ -7,15 +7,15 @@ import io.waystation.system.server.ServerSettings;
 import org.jspecify.annotations.Nullable;
 
 /** A server with custom settings for one test class, started on first use. Thread-safe. */
-final class DedicatedServer implements AutoCloseable {
+public final class DedicatedServer implements AutoCloseable {
     private final ServerSettings settings;
     private @Nullable MessageServer running;
 
-    DedicatedServer(ServerSettings settings) {
+    public DedicatedServer(ServerSettings settings) {
         this.settings = settings;
     }
 
-    synchronized MessageServer get() {
+    public synchronized MessageServer get() {
         MessageServer server = running;
         if (server == null) {
             server = ServerKind.chosen().create(settings);

@@ -14,4 +14,4 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @ParameterizedTest(name = "{0}")
 @WithClients({ClientVersion.V4_9_8, ClientVersion.V5_5_0, ClientVersion.V5_5_0_BINARY})
-@interface EachClient {}
+public @interface EachClient {}

@@ -17,4 +17,4 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @ParameterizedTest(name = "{0}")
 @WithClients({ClientVersion.V4_9_8, ClientVersion.V5_5_0})
-@interface EachVersion {}
+public @interface EachVersion {}

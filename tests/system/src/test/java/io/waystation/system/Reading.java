@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reads topics from their first to their last message, independently of committed offsets. */
-final class Reading {
+public final class Reading {
     private static final int PULL_MAX = 32;
 
     private Reading() {}
@@ -19,7 +19,7 @@ final class Reading {
      * Waits until a topic has at least {@code count} messages, and reads all of them queue by
      * queue.
      */
-    static List<Received> topic(RocketClient client, String topic, int count) {
+    public static List<Received> topic(RocketClient client, String topic, int count) {
         try (PullConsumer consumer = client.pullConsumer("G-reader")) {
             ClientTest.await().ignoreExceptions().until(() -> count(consumer, topic) >= count);
             List<Received> all = new ArrayList<>();
@@ -31,7 +31,7 @@ final class Reading {
     }
 
     /** Reads one queue to its end. */
-    static List<Received> queue(PullConsumer consumer, QueueRef queue) {
+    public static List<Received> queue(PullConsumer consumer, QueueRef queue) {
         List<Received> all = new ArrayList<>();
         long end = consumer.maxOffset(queue);
         for (long at = consumer.minOffset(queue); at < end; ) {
@@ -42,7 +42,7 @@ final class Reading {
         return all;
     }
 
-    static List<String> bodies(List<Received> messages) {
+    public static List<String> bodies(List<Received> messages) {
         return messages.stream().map(Received::body).toList();
     }
 

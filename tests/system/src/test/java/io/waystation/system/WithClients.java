@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 @Retention(RetentionPolicy.RUNTIME)
 @ArgumentsSource(WithClients.Versions.class)
 @Tag("clients")
-@interface WithClients {
+public @interface WithClients {
     ClientVersion[] value();
 
     /** Selects the versions for the running tier. */

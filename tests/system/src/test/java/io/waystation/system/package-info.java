@@ -1,4 +1,7 @@
-/** System tests, which run real server processes under unmodified clients and kill them. */
+/**
+ * Shared fixtures of the system tests, which run real server processes under unmodified clients.
+ * The tests are in one subpackage per feature.
+ */
 @NullMarked
 package io.waystation.system;
 

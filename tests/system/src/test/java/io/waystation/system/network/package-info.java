@@ -1,3 +1,4 @@
+/** Tests of the transport between nodes under network faults. */
 @NullMarked
 package io.waystation.system.network;
 

@@ -1,0 +1,296 @@
+package io.waystation.system.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.system.ClientTest;
+import io.waystation.system.Reading;
+import io.waystation.system.client.ClientVersion;
+import io.waystation.system.client.Outgoing;
+import io.waystation.system.client.Producer;
+import io.waystation.system.client.PullConsumer;
+import io.waystation.system.client.QueueRef;
+import io.waystation.system.client.Received;
+import io.waystation.system.client.Sent;
+import io.waystation.system.drill.Runbook;
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.system.server.MessageServer;
+import io.waystation.system.server.ServerKind;
+import io.waystation.system.server.ServerSettings;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Tests the installed {@code backup} commands on a node that is under load, is killed and loses its
+ * data.
+ */
+@SuppressWarnings("NullAway.Init") // JUnit injects the temporary directory.
+final class BackupCommandTest extends ClientTest {
+    private static final int BEFORE = 500;
+    private static final int CONSUMED = 7;
+
+    /**
+     * The number of trailing hexadecimal digits of an offset message id that hold the log position.
+     */
+    private static final int POSITION_DIGITS = 16;
+
+    private final MessageServer node = ServerKind.chosen().create(ServerSettings.defaults());
+
+    /** The log position of each acknowledged message, by body. */
+    private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
+
+    @TempDir Path directory;
+    private Path backup;
+    private volatile boolean isStopped;
+
+    @Override
+    protected MessageServer server() {
+        return node;
+    }
+
+    @BeforeEach
+    void start() {
+        assumeTrue(ServerKind.chosen() == ServerKind.WAYSTATION, "commands of another server");
+        backup = directory.resolve("backup");
+        node.start();
+    }
+
+    @AfterEach
+    void stop() {
+        isStopped = true;
+        closeClients();
+        node.close();
+    }
+
+    @Test
+    void restoresMessagesAndOffsetsAfterDataLoss() throws Exception {
+        Producer producer = connect(ClientVersion.V5_5_0).producer("P-" + group);
+        QueueRef queue = send(producer, 0).queue();
+        try (PullConsumer consumer = connect(ClientVersion.V4_9_8).pullConsumer(group)) {
+            consumer.commit(queue, CONSUMED);
+        }
+        Thread load = Thread.ofPlatform().start(() -> sendUntilStopped(producer));
+        await().until(() -> acknowledged.size() > BEFORE);
+        List<String> before = List.copyOf(acknowledged.keySet());
+        JsonNode created =
+                json(run("backup", "create", "--to", backup.toString(), "--json")).get(0);
+        int during = acknowledged.size();
+        await().until(() -> acknowledged.size() > during);
+        isStopped = true;
+        load.join();
+        assertEquals("DONE", created.get("state").asText(), created::toString);
+
+        loseData();
+        assertEquals(0, run("backup", "restore", backup.toString()).code());
+        node.start();
+        List<Received> restored = readAll();
+        long position = created.get("position").asLong();
+        List<String> expected =
+                acknowledged.entrySet().stream()
+                        .filter(sent -> sent.getValue() < position)
+                        .map(Map.Entry::getKey)
+                        .sorted()
+                        .toList();
+        assertEquals(expected, Reading.bodies(restored).stream().sorted().toList());
+        assertTrue(expected.containsAll(before), "messages acknowledged before the backup");
+        assertTrue(expected.size() < acknowledged.size(), "the node kept some data");
+        try (PullConsumer consumer = connect(ClientVersion.V4_9_8).pullConsumer(group)) {
+            assertEquals(CONSUMED, consumer.committed(queue));
+        }
+        assertTrue(send(connect(ClientVersion.V5_5_0).producer("P-on"), -1).ok());
+        JsonNode verified = json(run("backup", "verify", backup.toString(), "--json")).get(0);
+        assertEquals(expected.size(), verified.get("messages").asLong());
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("recovery")
+    void refusesUnsafeBackupsAndRestores() throws Exception {
+        Producer producer = connect(ClientVersion.V5_5_0).producer("P-" + group);
+        send(producer, 0);
+        String to = backup.toString();
+        assertEquals(0, run("backup", "create", "--to", to).code());
+        assertFails(1, "is not empty", run("backup", "create", "--to", to));
+        assertFails(
+                1,
+                "no replica of group nowhere",
+                run("backup", "create", "--group", "nowhere", "--to", to + "2"));
+        assertFails(3, "A node is running in", run("backup", "restore", to, "--replace"));
+        closeClients();
+        node.stop();
+
+        assertFails(1, "holds data. Nothing was changed", run("backup", "restore", to));
+        Outcome preview = run("backup", "restore", to, "--dry-run");
+        assertEquals(0, preview.code(), preview::err);
+        assertTrue(preview.err().contains("To be replaced: " + data()), preview::err);
+        assertFails(
+                1,
+                "ends at",
+                run("backup", "restore", to, "--replace", "--until", "2999-01-01T00:00:00Z"));
+        assertFails(
+                1,
+                "set broker.group there",
+                run("backup", "restore", to, "--replace", "-D", "broker.group=other"));
+
+        Path file = largestFile();
+        byte[] intact = Files.readAllBytes(file);
+        byte[] damaged = intact.clone();
+        damaged[intact.length / 3] ^= 1;
+        Files.write(file, damaged);
+        assertFails(1, file + " is corrupt", run("backup", "verify", to));
+        assertFails(1, "is corrupt", run("backup", "restore", to, "--replace"));
+        Files.write(file, intact);
+        assertEquals(0, run(Runbook.command("only replica is damaged", to)).code());
+        node.start();
+        assertEquals(List.of("0"), Reading.bodies(readAll()));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("recovery")
+    void aScheduledBackupIsVerifiedAndListedAfterARestart() throws Exception {
+        send(connect(ClientVersion.V5_5_0).producer("P-" + group), 0);
+        closeClients();
+        node.stop();
+        Files.writeString(
+                node.folder().resolve("etc/waystation.properties"),
+                "\nbackup.directory = " + backup + "\n",
+                StandardOpenOption.APPEND);
+        node.start();
+        await().ignoreExceptions()
+                .until(
+                        () -> {
+                            try (Stream<Path> files = Files.walk(backup)) {
+                                return files.anyMatch(file -> file.endsWith(".verified"));
+                            }
+                        });
+
+        node.kill();
+        node.start();
+        JsonNode runs = json(run("backup", "list", "--json", "--timeout=120"));
+        assertEquals(List.of("BACKUP", "CHECK"), runs.findValuesAsText("kind"));
+        assertEquals(1, runs.get(1).get("messages").asLong());
+        String set = Path.of(runs.get(0).get("folder").asText()).getParent().toString();
+        assertTrue(
+                run("backup", "node-settings", set).out().contains("backup.directory = " + backup));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("recovery")
+    void restoresToAPointInTimeAndThenAtARestart() throws Exception {
+        Producer producer = connect(ClientVersion.V5_5_0).producer("P-" + group);
+        String base = directory.resolve("base").toString();
+        send(producer, 0);
+        json(run("backup", "create", "--to", base, "--json", "--timeout=120"));
+        send(producer, 1);
+        Instant time = Instant.now();
+        await().until(() -> System.currentTimeMillis() > time.toEpochMilli());
+        send(producer, 2);
+        json(run("backup", "create", "--to", backup.toString(), "--base", base, "--json"));
+
+        loseData();
+        json(
+                run(
+                        "backup",
+                        "restore",
+                        backup.toString(),
+                        "--base",
+                        base,
+                        "--until",
+                        time.toString(),
+                        "--json"));
+        node.start();
+        assertEquals(List.of("0", "1"), Reading.bodies(readAll()).stream().sorted().toList());
+
+        closeClients();
+        node.kill();
+        // The console writes this file to request a restore at the next start.
+        Files.writeString(node.folder().resolve("data/restore"), "folder = " + base + "\n");
+        node.start();
+        assertEquals(List.of("0"), Reading.bodies(readAll()));
+    }
+
+    private Sent send(Producer producer, int number) {
+        String body = Integer.toString(number);
+        Sent sent = producer.send(Outgoing.of(topic, body));
+        String id = sent.offsetMsgId();
+        acknowledged.put(
+                body, Long.parseUnsignedLong(id.substring(id.length() - POSITION_DIGITS), 16));
+        return sent;
+    }
+
+    private void sendUntilStopped(Producer producer) {
+        for (int i = 1; !isStopped; i++) {
+            send(producer, i);
+        }
+    }
+
+    private List<Received> readAll() {
+        return Reading.topic(connect(ClientVersion.V5_5_0), topic, 1);
+    }
+
+    private Path data() {
+        return node.folder().resolve("data/groups").resolve(node.brokerName());
+    }
+
+    private void loseData() throws IOException {
+        closeClients();
+        node.kill();
+        try (Stream<Path> files = Files.walk(node.folder().resolve("data"))) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private Path largestFile() throws IOException {
+        TreeMap<Long, Path> bySize = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(backup)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                bySize.put(Files.size(file), file);
+            }
+        }
+        return bySize.lastEntry().getValue();
+    }
+
+    private Outcome run(String... arguments) throws Exception {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of("--home", node.folder().toString()));
+        return CommandLine.run("", all.toArray(String[]::new));
+    }
+
+    private static void assertFails(int code, String message, Outcome outcome) {
+        assertEquals(code, outcome.code(), outcome::toString);
+        assertTrue(outcome.err().contains(message), outcome::err);
+        assertFalse(outcome.err().contains("\tat "), outcome::err);
+    }
+
+    private static JsonNode json(Outcome outcome) throws IOException {
+        assertEquals(0, outcome.code(), outcome::err);
+        return new ObjectMapper().readTree(outcome.out());
+    }
+}
