@@ -8,7 +8,7 @@ import java.net.http.HttpResponse;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Speaks to the HTTP API as a script does. */
+/** A minimal client of the HTTP API, used as a script would use it. Not thread-safe. */
 final class Api {
 
     private static final Pattern TOKEN = Pattern.compile("\"token\":\"([0-9a-f]+)\"");
@@ -27,29 +27,28 @@ final class Api {
     }
 
     /**
-     * @return the answer's status; with 200 the calls from here on are this user's
+     * Signs in and returns the HTTP status. After status 200, later requests use this user's
+     * session.
      */
     int signIn(String name, String password) throws IOException, InterruptedException {
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 send(
                         "POST",
                         "/session",
                         "{\"name\": \"%s\", \"password\": \"%s\"}".formatted(name, password));
-        Matcher given = TOKEN.matcher(answer.body());
-        if (given.find()) {
-            token = given.group(1);
+        Matcher tokenMatch = TOKEN.matcher(response.body());
+        if (tokenMatch.find()) {
+            token = tokenMatch.group(1);
         }
-        return answer.statusCode();
+        return response.statusCode();
     }
 
-    /**
-     * @return the answer's status
-     */
+    /** Sends a request and returns the HTTP status. */
     int call(String method, String path, String body) throws IOException, InterruptedException {
         return send(method, path, body).statusCode();
     }
 
-    /** What is answered to a question. */
+    /** Sends a GET request and returns the response body. */
     String get(String path) throws IOException, InterruptedException {
         return send("GET", path, "").body();
     }

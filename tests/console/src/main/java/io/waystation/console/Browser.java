@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A headless Chromium with a profile of its own. Every look waits until what it looks for is there.
+ * A headless Chromium with its own profile. Methods that locate an element wait until it appears.
  */
 final class Browser implements AutoCloseable {
 
@@ -36,54 +36,62 @@ final class Browser implements AutoCloseable {
                             ? "Asia/Dubai"
                             : "Asia/Shanghai");
 
-    /** Guards against hanging alone. */
-    private static final Duration PATIENCE =
+    /** The timeout of every wait. It only detects a hang and is not a latency limit. */
+    private static final Duration TIMEOUT =
             Duration.ofSeconds(Long.getLong("browser.timeoutS", 180));
 
-    /** Whether no answer of the server is under way: what it changes is not yet to be pressed. */
-    private static final String IS_AT_REST =
+    /**
+     * A script that returns true if no server request is in flight. A pending response could still
+     * replace the element that a test is about to click.
+     */
+    private static final String IS_IDLE =
             "return Object.values(window.Vaadin?.Flow?.clients ?? {})"
                     + ".every(client => !client.isActive?.())";
 
-    /** Keeps what the page tells for some seconds only. */
-    private static final String KEEP_TOLD =
+    /**
+     * A script that records notifications and error messages, which the page shows for only a few
+     * seconds.
+     */
+    private static final String RECORD_NOTIFICATIONS =
             """
-            window.told = [];
+            window.notifications = [];
             new MutationObserver(() =>
                 document.querySelectorAll('vaadin-notification-card, .form-problem, [slot=error-message]').forEach(card => {
                   const text = card.textContent.trim();
-                  if (text && !window.told.includes(text)) window.told.push(text);
+                  if (text && !window.notifications.includes(text)) window.notifications.push(text);
                 })).observe(document, {childList: true, subtree: true, characterData: true});
             """;
 
-    private static final int LOOKS_MAX = 2;
+    private static final int SCREENSHOT_RETRIES_MAX = 2;
     private static final Path PICTURES = Path.of(System.getProperty("pictures", "target/pictures"));
 
     private final ChromeDriver driver;
-    private final String first;
+    private final String firstWindow;
     private String root;
 
     private Browser(ChromeDriver driver, String root) {
         this.driver = driver;
         this.root = root;
-        first = driver.getWindowHandle();
+        firstWindow = driver.getWindowHandle();
     }
 
-    /** Skips the test, with the reason, where there is no browser. */
+    /** Skips the test if Chromium is not installed. */
     static void assumeInstalled() {
         Chromium.assumeInstalled();
     }
 
     /**
-     * @param root of the console, without a slash at its end
-     * @param language that the browser asks for
-     * @param more arguments of the browser
+     * Starts a browser for a console.
+     *
+     * @param root the console's URL, without a trailing slash
+     * @param language the browser's preferred language
+     * @param more additional Chromium arguments
      */
     static Browser open(String root, String language, String... more) {
 
         ChromeDriver driver = Chromium.start(language, more);
-        driver.manage().timeouts().scriptTimeout(PATIENCE);
-        Chromium.configureTab(driver, ZONE, KEEP_TOLD);
+        driver.manage().timeouts().scriptTimeout(TIMEOUT);
+        Chromium.configureTab(driver, ZONE, RECORD_NOTIFICATIONS);
         return new Browser(driver, root);
     }
 
@@ -137,23 +145,23 @@ final class Browser implements AutoCloseable {
         type(fieldCss + " vaadin-time-picker", "%tT".formatted(instant.atZone(ZONE)));
     }
 
-    /** Looks at the console of another node from here on. */
+    /** Directs later navigation to another node's console. */
     void moveTo(String otherRoot) {
         root = otherRoot;
     }
 
-    /** Opens another tab of the same session and looks at that one from here on. */
+    /** Opens another tab in the same session and switches to it. */
     void openTab() {
         driver.switchTo().newWindow(WindowType.TAB);
-        Chromium.configureTab(driver, ZONE, KEEP_TOLD);
+        Chromium.configureTab(driver, ZONE, RECORD_NOTIFICATIONS);
     }
 
-    /** Looks at the tab that was there at first. */
+    /** Switches to the first tab. */
     void firstTab() {
-        driver.switchTo().window(first);
+        driver.switchTo().window(firstWindow);
     }
 
-    /** The element, once it is there and can be seen. */
+    /** Waits until an element is visible and returns it. */
     WebElement see(String css) {
         return await(
                 css,
@@ -163,34 +171,39 @@ final class Browser implements AutoCloseable {
                 });
     }
 
-    /** Waits until the element has that text in it; one of them, when there are several. */
+    /** Waits until any matching element contains the text. */
     void seeText(String css, String text) {
         await(text + " in " + css, () -> sees(css, text) ? true : null);
     }
 
-    /** Whether one of these elements has that text in it now. */
+    /** Returns whether any matching element contains the text now. */
     boolean sees(String css, String text) {
         return driver.findElements(By.cssSelector(css)).stream()
                 .anyMatch(element -> element.getText().contains(text));
     }
 
-    /** Whether the page shows what was asked for, and not a problem instead. */
+    /** Waits for the text or for a notification, and returns whether the text appeared. */
     boolean isAnswered(String css, String text) {
-        until(text + " in " + css + ", or a problem", () -> sees(css, text) || !told().isEmpty());
+        until(
+                text + " in " + css + ", or a problem",
+                () -> sees(css, text) || !notifications().isEmpty());
         return sees(css, text);
     }
 
-    /** Waits until the page has told this, also when that is gone already. */
-    void seeTold(String text) {
-        await("told " + text, () -> told().contains(text) ? true : null);
+    /**
+     * Waits until the page has shown a notification with the text, even if it has since
+     * disappeared.
+     */
+    void seeNotification(String text) {
+        await("the notification " + text, () -> notifications().contains(text) ? true : null);
     }
 
-    /** All that the page has told since it was opened. */
-    String told() {
-        return String.valueOf(script("return window.told.join('\\n')"));
+    /** Returns all notifications and error messages that the page has shown since it was loaded. */
+    String notifications() {
+        return String.valueOf(script("return window.notifications.join('\\n')"));
     }
 
-    /** The text of the element, once it has one. */
+    /** Waits until an element has text and returns the text. */
     String text(String css) {
         return await(
                 "text in " + css,
@@ -200,7 +213,7 @@ final class Browser implements AutoCloseable {
                 });
     }
 
-    /** Waits until the element is there and has that text in it no more. */
+    /** Waits until the element exists and no longer contains the text. */
     void seeTextGone(String css, String text) {
         await(
                 "no " + text + " in " + css,
@@ -211,7 +224,8 @@ final class Browser implements AutoCloseable {
     }
 
     /**
-     * Presses again and again until the text is there: for what the container does in its own time.
+     * Clicks a refresh button repeatedly until the text appears, for views that do not update
+     * automatically.
      */
     void seeAfter(String button, String css, String text) {
         await(
@@ -224,7 +238,7 @@ final class Browser implements AutoCloseable {
                 });
     }
 
-    /** The same until it is gone. */
+    /** Clicks a refresh button repeatedly until the text disappears. */
     void seeTextGoneAfter(String button, String css, String text) {
         await(
                 "no " + text + " in " + css,
@@ -236,7 +250,7 @@ final class Browser implements AutoCloseable {
                 });
     }
 
-    /** Waits until the field holds nothing. */
+    /** Waits until the field is empty. */
     void seeEmpty(String fieldCss) {
         await(
                 fieldCss + " is empty",
@@ -277,7 +291,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** The whole number that an element holds. */
+    /** Waits until an element shows an integer and returns its value. */
     long number(String css) {
         return await(
                 "number in " + css,
@@ -289,12 +303,15 @@ final class Browser implements AutoCloseable {
                 });
     }
 
-    /** Waits until the number is larger, without looking again by itself. */
+    /**
+     * Waits, without reloading the page, until an element shows a number greater than {@code
+     * before}.
+     */
     void seeNumberAbove(String css, long before) {
         await("more than " + before + " in " + css, () -> number(css) > before ? true : null);
     }
 
-    /** Chooses from a list that opens on a click. */
+    /** Selects an item in a drop-down list. */
     void choose(String selectCss, String item) {
         await(
                 item,
@@ -316,7 +333,7 @@ final class Browser implements AutoCloseable {
                 });
     }
 
-    /** Gives a file to the upload field. */
+    /** Uploads a file through an upload field. */
     void upload(String css, Path file) {
         WebElement input =
                 await(
@@ -331,7 +348,7 @@ final class Browser implements AutoCloseable {
         input.sendKeys(file.toAbsolutePath().toString());
     }
 
-    /** Waits until no such element can be seen. */
+    /** Waits until no matching element is visible. */
     void seeGone(String css) {
         await(
                 "no " + css,
@@ -342,17 +359,17 @@ final class Browser implements AutoCloseable {
                                 : null);
     }
 
-    /** Writes into a field of the component library. */
+    /** Replaces the text of a single-line Vaadin field. */
     void type(String fieldCss, String text) {
         write(fieldCss + " input", text);
     }
 
-    /** The same for one with several lines. */
+    /** Replaces the text of a multi-line Vaadin field. */
     void typeArea(String fieldCss, String text) {
         write(fieldCss + " textarea", text);
     }
 
-    /** What a field with several lines holds, once that is something. */
+    /** Waits until a multi-line field is not empty and returns its value. */
     String areaText(String fieldCss) {
         return await(
                 "text in " + fieldCss,
@@ -364,7 +381,10 @@ final class Browser implements AutoCloseable {
                 });
     }
 
-    /** Again while the page takes away what was written, as it does when it has just come. */
+    /**
+     * Types the text until the field keeps it. A page that is still initializing can clear the
+     * input.
+     */
     private void write(String inputCss, String text) {
         await(
                 text + " written into " + inputCss,
@@ -376,7 +396,9 @@ final class Browser implements AutoCloseable {
                 });
     }
 
-    /** Clicks the newest of such elements: the one of the dialog on top. */
+    /**
+     * Clicks the last matching element, which belongs to the topmost dialog if several are open.
+     */
     void click(String css) {
         await(
                 "click on " + css,
@@ -390,12 +412,12 @@ final class Browser implements AutoCloseable {
                 });
     }
 
-    /** Waits for something beside the page. */
-    void until(String what, BooleanSupplier come) {
-        await(what, () -> come.getAsBoolean() ? true : null);
+    /** Waits until an arbitrary condition is true. */
+    void until(String what, BooleanSupplier condition) {
+        await(what, () -> condition.getAsBoolean() ? true : null);
     }
 
-    /** Waits until the address is this path. */
+    /** Waits until the browser's URL has this path. */
     void seePath(String path) {
         await("path " + path, () -> (root + path).equals(driver.getCurrentUrl()) ? true : null);
     }
@@ -404,7 +426,7 @@ final class Browser implements AutoCloseable {
         return ((JavascriptExecutor) driver).executeScript(text, arguments);
     }
 
-    /** What a link leads to, as this browser gets it. */
+    /** Downloads the target of a link in this browser's session and returns it as text. */
     String download(String linkCss) {
         String href =
                 await(
@@ -424,17 +446,17 @@ final class Browser implements AutoCloseable {
         return cookie == null ? null : cookie.getValue();
     }
 
-    /** Whether the cookie is sent by HTTPS alone. */
+    /** Returns whether the cookie has the {@code Secure} attribute. */
     boolean isSecureCookie(String name) {
         var cookie = driver.manage().getCookieNamed(name);
         return cookie != null && cookie.isSecure();
     }
 
-    /** Keeps what is seen now as {@code target/pictures/name.png}. */
+    /** Saves a screenshot as {@code target/pictures/name.png}. */
     void picture(String name) {
         try {
             Files.createDirectories(PICTURES);
-            Files.write(PICTURES.resolve(name + ".png"), atRest());
+            Files.write(PICTURES.resolve(name + ".png"), stableScreenshot());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -451,10 +473,13 @@ final class Browser implements AutoCloseable {
         Chromium.setHeight(driver, Chromium.HEIGHT);
     }
 
-    /** What is seen when two looks are the same, since dialogs fade in; at last, as it is. */
-    private byte[] atRest() {
+    /**
+     * Takes screenshots until two in a row are equal, because dialogs fade in. Returns the last one
+     * if the page keeps changing.
+     */
+    private byte[] stableScreenshot() {
         byte[] seen = driver.getScreenshotAs(OutputType.BYTES);
-        for (int i = 0; i < LOOKS_MAX; i++) {
+        for (int i = 0; i < SCREENSHOT_RETRIES_MAX; i++) {
             byte[] before = seen;
             seen = driver.getScreenshotAs(OutputType.BYTES);
             if (Arrays.equals(before, seen)) {
@@ -464,19 +489,20 @@ final class Browser implements AutoCloseable {
         return seen;
     }
 
-    private <T> T await(String what, Supplier<@Nullable T> look) {
+    private <T> T await(String what, Supplier<@Nullable T> poll) {
         try {
             T seen =
-                    new WebDriverWait(driver, PATIENCE)
+                    new WebDriverWait(driver, TIMEOUT)
                             .pollingEvery(Duration.ofMillis(100))
                             .ignoring(java.util.NoSuchElementException.class)
-                            // A page that changes meanwhile has many: also "unknown error".
+                            // A page that changes during a poll causes various exceptions,
+                            // including "unknown error".
                             .ignoring(WebDriverException.class)
                             .withMessage(what)
                             .until(
                                     ignored ->
-                                            Boolean.TRUE.equals(script(IS_AT_REST))
-                                                    ? look.get()
+                                            Boolean.TRUE.equals(script(IS_IDLE))
+                                                    ? poll.get()
                                                     : null);
             return Objects.requireNonNull(seen);
         } catch (RuntimeException e) {

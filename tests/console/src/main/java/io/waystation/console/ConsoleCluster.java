@@ -15,11 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/** Three installed nodes in two zones, strategy sync; commands are given to the first. */
+/**
+ * Three installed nodes in two zones with the {@code sync} strategy. Commands go to the first node
+ * by default.
+ */
 final class ConsoleCluster implements AutoCloseable {
 
     static final List<String> NODES = ThreeNodes.NAMES;
-    static final Duration LIMIT = ThreeNodes.LIMIT;
+    static final Duration TIMEOUT = ThreeNodes.LIMIT;
     private static final String FIRST = NODES.getFirst();
     private static final String ENDPOINT = "role.console = ";
 
@@ -33,9 +36,9 @@ final class ConsoleCluster implements AutoCloseable {
     }
 
     /**
-     * Returns when all replicas are in sync.
+     * Starts the cluster and waits until all replicas are in sync.
      *
-     * @param groups that there are: g1, g2 and so on
+     * @param groups the number of broker groups, which are named g1, g2 and so on
      */
     static ConsoleCluster start(int groups) throws IOException {
         ConsoleCluster cluster = new ConsoleCluster(groups);
@@ -57,12 +60,12 @@ final class ConsoleCluster implements AutoCloseable {
         return ThreeNodes.GROUP;
     }
 
-    /** Where the first node's console is. */
+    /** Returns the URL of the first node's console. */
     String url() throws IOException {
         return url(FIRST);
     }
 
-    /** Where a node's console is, as the node itself says. */
+    /** Returns the console URL from a node's state file. */
     String url(String node) throws IOException {
         return Files.readAllLines(home(node).resolve("data/node.state")).stream()
                 .filter(line -> line.startsWith(ENDPOINT))
@@ -79,25 +82,25 @@ final class ConsoleCluster implements AutoCloseable {
         return NODES.stream().map(this::home).toList();
     }
 
-    /** One that takes messages. */
+    /** Waits until every group has a writable master, and returns the master of the first group. */
     String master() {
-        nodes().awaitMasters(LIMIT);
+        nodes().awaitMasters(TIMEOUT);
         return nodes.master();
     }
 
-    /** What the first node answers to a command. */
-    JsonNode ask(String... command) {
+    /** Runs a command on the first node and returns its JSON output. */
+    JsonNode query(String... command) {
         return nodes.ask(FIRST, command);
     }
 
-    /** What a node answers. */
-    JsonNode askAt(String node, String... command) {
+    /** Runs a command on the given node and returns its JSON output. */
+    JsonNode queryAt(String node, String... command) {
         return nodes.ask(node, command);
     }
 
-    /** Of what a command lists, the line with this value. */
+    /** Runs a list command and returns the first row in which the field has the given value. */
     JsonNode row(String field, String value, String... command) {
-        for (JsonNode row : ask(command)) {
+        for (JsonNode row : query(command)) {
             if (row.path(field).asText().equals(value)) {
                 return row;
             }
@@ -109,8 +112,8 @@ final class ConsoleCluster implements AutoCloseable {
         nodes.await(what, condition);
     }
 
-    /** Gives the first node a command. */
-    Outcome tell(String... command) {
+    /** Runs a command on the first node and returns its exit code and output. */
+    Outcome execute(String... command) {
         return nodes.tell(FIRST, command);
     }
 

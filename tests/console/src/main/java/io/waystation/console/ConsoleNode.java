@@ -39,7 +39,9 @@ final class ConsoleNode implements AutoCloseable {
     }
 
     /**
-     * @param settings beside those that each node of these tests has
+     * Starts a standalone node.
+     *
+     * @param settings additional node settings, as {@code key=value}
      */
     static ConsoleNode start(String... settings) {
         return start(ServerSettings.defaults(), settings);
@@ -54,7 +56,7 @@ final class ConsoleNode implements AutoCloseable {
         return new ConsoleNode(server, port);
     }
 
-    /** One that can be in a cluster: others find it at the same ports after a restart. */
+    /** Starts a node with fixed cluster ports, so that peers can reach it again after a restart. */
     static ConsoleNode startReachable(String... jvmFlags) {
         int port = FreePorts.row(2);
         return start(
@@ -67,12 +69,12 @@ final class ConsoleNode implements AutoCloseable {
         return (output().contains(" console=https://") ? "https://" : "http://") + address();
     }
 
-    /** Without the scheme. */
+    /** Returns the console's host and port. */
     String address() {
         return "127.0.0.1:" + port;
     }
 
-    /** What the node has printed. */
+    /** Returns the end of the node's output. */
     String output() {
         return server.logTail();
     }
@@ -89,10 +91,10 @@ final class ConsoleNode implements AutoCloseable {
         return server.folder();
     }
 
-    /** Stops it, and starts it again on the same data. */
-    void restart(Runnable meanwhile) {
+    /** Stops the node, runs the action, and starts the node again on the same data. */
+    void restart(Runnable whileStopped) {
         server.stop();
-        meanwhile.run();
+        whileStopped.run();
         server.start();
     }
 
@@ -108,7 +110,7 @@ final class ConsoleNode implements AutoCloseable {
         }
     }
 
-    /** Fills the form of the first start. */
+    /** Fills in the initial setup form. */
     static void fillSetup(Browser browser, String code) {
         browser.type("#code", code);
         browser.type("#name", ADMINISTRATOR);
@@ -117,9 +119,9 @@ final class ConsoleNode implements AutoCloseable {
     }
 
     /**
-     * Makes the first account, an administrator who is signed in then.
+     * Creates the first administrator account, which is then signed in.
      *
-     * @param home of the node, which makes its code with the first page
+     * @param home the node's home directory, where the first page request creates the setup code
      */
     static void setUp(Browser browser, Path home) {
         browser.go("/");
@@ -137,8 +139,11 @@ final class ConsoleNode implements AutoCloseable {
         browser.seePath("/");
     }
 
-    /** What it answers to a command; again while it does not, as when it has just started. */
-    JsonNode ask(String... command) {
+    /**
+     * Runs a command and returns its JSON output. Retries while it fails, for example just after a
+     * start.
+     */
+    JsonNode query(String... command) {
         List<String> all = new ArrayList<>(List.of(command));
         all.add("--json");
         Outcome outcome =
@@ -146,7 +151,7 @@ final class ConsoleNode implements AutoCloseable {
                         .atMost(ThreeNodes.LIMIT)
                         .until(
                                 () -> CommandLine.tell(home(), all.toArray(String[]::new)),
-                                answer -> answer.code() == 0);
+                                result -> result.code() == 0);
         try {
             return ThreeNodes.JSON.readTree(outcome.out());
         } catch (JsonProcessingException e) {
@@ -154,7 +159,9 @@ final class ConsoleNode implements AutoCloseable {
         }
     }
 
-    /** All that a RocketMQ client finds in a topic. */
+    /**
+     * Returns the message bodies that a RocketMQ client reads from a topic, at most 32 per queue.
+     */
     List<String> bodies(String topic) {
         List<String> found = new ArrayList<>();
         try (RocketClient client = ClientVersion.V5_5_0.connect(nameServer());

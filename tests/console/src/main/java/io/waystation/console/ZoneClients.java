@@ -8,12 +8,17 @@ import io.waystation.system.client.RocketClient;
 
 import java.util.List;
 
-/** Clients that write to a topic that is local first, and what the view Zones says of them. */
+/**
+ * Sends to a local-first topic from several zones and checks the traffic shares in the Zones view.
+ */
 record ZoneClients(Browser browser, ConsoleCluster cluster, String topic) {
 
     private static final String GROUP = "console-test";
 
-    /** In the master's zone all that a client there sends stays, and nothing of another's. */
+    /**
+     * Checks that the view shows 100 % local traffic for the master's zone and 0 % for the other
+     * zone.
+     */
     void seeTrafficStayIn(String zone) {
         String other = zone.equals("west") ? "east" : "west";
         for (String from : List.of(zone, other)) {
@@ -28,8 +33,11 @@ record ZoneClients(Browser browser, ConsoleCluster cluster, String topic) {
         browser.seeText("#topics", other + " 0 %");
     }
 
-    /** A client that declares no zone is in this one, where no master stands. */
-    void seeSilentClientIn(String zone) {
+    /**
+     * Checks that a client that declares no zone is assigned to the given zone, which must have no
+     * master.
+     */
+    void seeUndeclaredClientIn(String zone) {
         try (RocketClient client = ClientVersion.V5_5_0.connect(cluster.nodes().nameServers());
                 Producer producer = client.producer(GROUP)) {
             browser.until(
@@ -43,7 +51,7 @@ record ZoneClients(Browser browser, ConsoleCluster cluster, String topic) {
         }
     }
 
-    /** Whether a broker has taken a message. */
+    /** Sends one message and returns whether it was acknowledged. */
     static boolean isSent(Producer producer, String topic) {
         try {
             return !producer.send(Outgoing.of(topic, "x")).msgId().isEmpty();

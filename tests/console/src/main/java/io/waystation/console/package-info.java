@@ -1,4 +1,6 @@
-/** The console as somebody uses it: a real browser, a real node, unmodified RocketMQ clients. */
+/**
+ * Fixtures for console tests, which use a real browser, real nodes and unmodified RocketMQ clients.
+ */
 @NullMarked
 package io.waystation.console;
 

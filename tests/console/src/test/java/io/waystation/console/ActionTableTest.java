@@ -32,7 +32,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What can be done in the console, and which test has done it. */
+/**
+ * Checks that a browser test covers every console action, and that {@code actions.md} lists these
+ * tests.
+ */
 final class ActionTableTest {
     private static final Path DOCUMENT = Locations.root().resolve("tests/console/actions.md");
     private static final Path VIEWS =
@@ -53,20 +56,20 @@ final class ActionTableTest {
                     "Action\\.of\\(\\s*\"(\\w+)\",\\s*Role\\.(\\w+)\\)(?:\\s*\\.previewedBy\\(Role\\.(\\w+))?");
     private static final Map<String, Action> ACTIONS = declaredActions();
 
-    /** Something that can be done in a view. */
-    private record Offer(String view, Action action) implements Comparable<Offer> {
+    /** An action that a view offers. */
+    private record ViewAction(String view, Action action) implements Comparable<ViewAction> {
         @Override
-        public int compareTo(Offer other) {
-            return Comparator.comparing(Offer::view)
+        public int compareTo(ViewAction other) {
+            return Comparator.comparing(ViewAction::view)
                     .thenComparing(offer -> offer.action().name())
                     .compare(this, other);
         }
     }
 
     @Test
-    void nothingIsOfferedThatNoTestCarriesOut() throws Exception {
-        Set<Offer> carriedOut = tests().keySet();
-        Map<String, Set<Offer>> views = views();
+    void everyConsoleActionHasABrowserTest() throws Exception {
+        Set<ViewAction> carriedOut = tests().keySet();
+        Map<String, Set<ViewAction>> views = views();
         assertEquals(
                 List.of(),
                 views.values().stream()
@@ -80,24 +83,24 @@ final class ActionTableTest {
         carriedOut.forEach(offer -> assertTrue(views.containsKey(offer.view()), offer::toString));
     }
 
-    /** With {@code -Dtable.write=true} it writes the table itself. */
+    /** With {@code -Dtable.write=true}, this test rewrites the table instead of comparing it. */
     @Test
     void theDocumentEndsWithTheTable() throws Exception {
         String document = Files.readString(DOCUMENT);
-        String wanted =
+        String expected =
                 document.substring(0, document.indexOf(HEADER))
                         + HEADER
                         + tests().entrySet().stream()
                                 .map(each -> row(each.getKey(), each.getValue()))
                                 .collect(Collectors.joining());
         if (Boolean.getBoolean("table.write")) {
-            Files.writeString(DOCUMENT, wanted);
+            Files.writeString(DOCUMENT, expected);
         } else {
-            assertEquals(wanted, document, "-Dtable.write=true writes it");
+            assertEquals(expected, document, "-Dtable.write=true writes it");
         }
     }
 
-    private static String row(Offer offer, Set<String> tests) {
+    private static String row(ViewAction offer, Set<String> tests) {
         Action action = offer.action();
         return "| %s | %s | %s | %s | %s |\n"
                 .formatted(
@@ -112,9 +115,12 @@ final class ActionTableTest {
         return name.toString().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    /** By what they say that they carry out. */
-    private static Map<Offer, Set<String>> tests() throws Exception {
-        Map<Offer, Set<String>> tests = new TreeMap<>();
+    /**
+     * Returns the test names for each view and action, according to their {@link CarriesOut}
+     * annotations.
+     */
+    private static Map<ViewAction, Set<String>> tests() throws Exception {
+        Map<ViewAction, Set<String>> tests = new TreeMap<>();
         for (Class<?> type : testClasses()) {
             for (Method test : type.getDeclaredMethods()) {
                 String name = "`" + type.getSimpleName() + "." + test.getName() + "`";
@@ -129,11 +135,11 @@ final class ActionTableTest {
         return tests;
     }
 
-    private static Stream<Offer> offers(CarriesOut done) {
+    private static Stream<ViewAction> offers(CarriesOut done) {
         return Stream.of(done.value())
                 .map(
                         action ->
-                                new Offer(
+                                new ViewAction(
                                         done.view(),
                                         Objects.requireNonNull(ACTIONS.get(action), action)));
     }
@@ -141,11 +147,11 @@ final class ActionTableTest {
     private static List<Class<?>> testClasses()
             throws IOException, URISyntaxException, ClassNotFoundException {
         String self = ActionTableTest.class.getSimpleName() + ".class";
-        Path folder =
+        Path directory =
                 Path.of(Objects.requireNonNull(ActionTableTest.class.getResource(self)).toURI())
                         .getParent();
         List<Class<?>> types = new ArrayList<>();
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 String name = file.getFileName().toString();
                 if (name.endsWith("Test.class")) {
@@ -157,8 +163,8 @@ final class ActionTableTest {
         return types;
     }
 
-    /** By title, with the actions that its code names. */
-    private static Map<String, Set<Offer>> views() throws IOException {
+    /** Returns the actions that each view's source code references, by view title. */
+    private static Map<String, Set<ViewAction>> views() throws IOException {
         Properties texts = new Properties();
         try (Stream<Path> bundles = Files.list(TEXTS)) {
             for (Path bundle :
@@ -166,7 +172,7 @@ final class ActionTableTest {
                 texts.load(new StringReader(Files.readString(bundle)));
             }
         }
-        Map<String, Set<Offer>> views = new TreeMap<>();
+        Map<String, Set<ViewAction>> views = new TreeMap<>();
         try (Stream<Path> files = Files.walk(VIEWS).filter(Files::isRegularFile)) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 String code = Files.readString(file);
@@ -180,12 +186,12 @@ final class ActionTableTest {
         return views;
     }
 
-    private static Set<Offer> offers(String view, String code) {
+    private static Set<ViewAction> offers(String view, String code) {
         return ACTION.matcher(code)
                 .results()
                 .map(constant -> ACTIONS.get(constant.group(1)))
                 .filter(Objects::nonNull)
-                .map(action -> new Offer(view, action))
+                .map(action -> new ViewAction(view, action))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

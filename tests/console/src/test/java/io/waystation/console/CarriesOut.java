@@ -7,22 +7,22 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * What a test does in a view of a real node, and then sees by other means to have been done. {@link
- * ActionTableTest} makes the table of it in {@code actions.md}; {@link Records} looks whether the
- * nodes say so, too.
+ * Declares the actions that a test performs in a console view and verifies independently of the
+ * view. {@link ActionTableTest} generates {@code actions.md} from these annotations, and {@link
+ * AuditRecords} checks them against the nodes' logs.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @Repeatable(CarriesOut.All.class)
 public @interface CarriesOut {
 
-    /** Title of the view, in English. */
+    /** Returns the English title of the view. */
     String view();
 
-    /** The names of the actions. */
+    /** Returns the names of the actions. */
     String[] value();
 
-    /** In several views. */
+    /** The container annotation for a test that uses several views. */
     @Target(ElementType.METHOD)
     @Retention(RetentionPolicy.RUNTIME)
     @interface All {

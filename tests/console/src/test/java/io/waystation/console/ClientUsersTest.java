@@ -25,7 +25,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A client user from the browser, and clients with his keys and without any. */
+/**
+ * Manages a client user in the browser and checks the effect on clients with and without its keys.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
 @Tag("console")
@@ -36,7 +38,7 @@ final class ClientUsersTest {
     @AutoClose private ConsoleNode node;
 
     @BeforeAll
-    void begin() {
+    void start() {
         Browser.assumeInstalled();
         node = ConsoleNode.start();
         browser = Browser.open(node.url(), "en-US");
@@ -47,8 +49,8 @@ final class ClientUsersTest {
     }
 
     @AfterEach
-    void isRecorded(TestInfo test) {
-        Records.check(test, List.of(node.home()));
+    void checkAuditRecords(TestInfo test) {
+        AuditRecords.check(test, List.of(node.home()));
     }
 
     @Test
@@ -61,12 +63,12 @@ final class ClientUsersTest {
                 "REMOVE_CLIENT_USER",
                 "SWITCH_ACCESS_CONTROL"
             })
-    void whoIsMadeHereSendsAndOthersAreRefusedOnceItIsSwitchedOn() throws IOException {
-        Path keys = Files.writeString(node.home().resolve("shop.keys"), makeUser());
-        try (RocketClient nobody = ClientVersion.V4_9_8.connect(node.nameServer());
+    void accessControlAdmitsTheCreatedUserAndRefusesOthers() throws IOException {
+        Path keys = Files.writeString(node.home().resolve("shop.keys"), createUser());
+        try (RocketClient anonymous = ClientVersion.V4_9_8.connect(node.nameServer());
                 RocketClient shop =
                         ClientVersion.V5_5_0.connect(node.nameServer(), Identity.by(keys))) {
-            Producer without = nobody.producer(ProducerOptions.of("old").retries(0));
+            Producer without = anonymous.producer(ProducerOptions.of("old").retries(0));
             Producer with = shop.producer(ProducerOptions.of("new").retries(0));
             assertTrue(without.send(Outgoing.of("orders", "while it is off")).ok());
             assertTrue(with.send(Outgoing.of("orders", "while it is off")).ok());
@@ -92,10 +94,8 @@ final class ClientUsersTest {
         switchOffAndRemove();
     }
 
-    /**
-     * @return his keys, which are shown once
-     */
-    private String makeUser() {
+    /** Creates the client user and returns its keys, which the console shows only once. */
+    private String createUser() {
         browser.go("/client-users");
         browser.seeText("#access-control", "Access control is off");
         browser.click("#add-client-user");
@@ -123,7 +123,8 @@ final class ClientUsersTest {
         browser.clickCell("#client-users", "shop");
         browser.click("#remove-client-user");
         browser.click("#confirm");
-        browser.seeTold("The last client user cannot be removed while access control is on");
+        browser.seeNotification(
+                "The last client user cannot be removed while access control is on");
         browser.click("#switch-access-control");
         browser.seeText("#preview", "Anyone who can reach");
         browser.click("#submit");

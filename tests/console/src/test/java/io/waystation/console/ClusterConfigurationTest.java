@@ -39,8 +39,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What operators decide for a whole cluster with two broker groups: its configuration document, who
- * votes, where masters and topics are. Each test goes on where the one before it has left it.
+ * Tests cluster-wide changes with two broker groups: configuration, voters, and the placement of
+ * masters and topics. The tests run in order and share the cluster's state.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -52,13 +52,13 @@ final class ClusterConfigurationTest {
     private static final String TOPIC = "Spread";
     private static final Set<String> BOTH = Set.of("g1", "g2");
     private static final int COUNT = 40;
-    private static final int SEND_MS_MAX = 60_000;
+    private static final int SEND_TIMEOUT_MS = 60_000;
 
     @AutoClose private Browser browser;
     @AutoClose private ConsoleCluster cluster;
 
     @BeforeAll
-    void begin() throws IOException {
+    void start() throws IOException {
         Browser.assumeInstalled();
         cluster = ConsoleCluster.start(2);
         browser = Browser.open(cluster.url(), "en-US");
@@ -66,8 +66,8 @@ final class ClusterConfigurationTest {
     }
 
     @AfterEach
-    void isRecorded(TestInfo test) {
-        Records.check(test, cluster.homes());
+    void checkAuditRecords(TestInfo test) {
+        AuditRecords.check(test, cluster.homes());
     }
 
     @Test
@@ -89,11 +89,11 @@ final class ClusterConfigurationTest {
         browser.picture("configuration-roll-back");
         browser.click("#submit");
         browser.seeText("#history", MIN_IN_SYNC + " 2 -> 3");
-        browser.until("every replica goes by revision 3", this::isRevision3Obeyed);
+        browser.until("every replica has applied revision 3", this::isRevision3Applied);
     }
 
-    private boolean isRevision3Obeyed() {
-        JsonNode now = cluster.ask("config", "show");
+    private boolean isRevision3Applied() {
+        JsonNode now = cluster.query("config", "show");
         return now.path("revision").asLong() == 3
                 && now.path("entries")
                         .path(0)
@@ -117,7 +117,7 @@ final class ClusterConfigurationTest {
         browser.picture("configuration-change");
         browser.click("#submit");
         browser.seeText("#history", MIN_IN_SYNC + " 3 -> (unset)");
-        JsonNode now = cluster.ask("config", "show");
+        JsonNode now = cluster.query("config", "show");
         assertEquals(4, now.path("revision").asLong());
         JsonNode entry = now.path("entries").path(0);
         assertEquals(MIN_IN_SYNC, entry.path("key").asText());
@@ -126,11 +126,11 @@ final class ClusterConfigurationTest {
 
     private void configure(String change, long revision) {
         run("config", "set", change);
-        assertEquals(revision, cluster.ask("config", "show").path("revision").asLong());
+        assertEquals(revision, cluster.query("config", "show").path("revision").asLong());
     }
 
     private void run(String... command) {
-        Outcome outcome = cluster.tell(command);
+        Outcome outcome = cluster.execute(command);
         assertEquals(0, outcome.code(), outcome::toString);
     }
 
@@ -139,50 +139,48 @@ final class ClusterConfigurationTest {
     @CarriesOut(
             view = "Nodes",
             value = {"REMOVE_VOTER", "ADD_VOTER"})
-    void takesTheVoteFromANodeAndGivesItBack() {
+    void removesAndAddsAVoter() {
         changeVoter(false, "remove-voter", "The voters will be n1, n2.");
         changeVoter(true, "add-voter", "The voters will be n1, n2, n3.");
     }
 
-    private void changeVoter(boolean isWanted, String action, String preview) {
+    private void changeVoter(boolean isVoter, String action, String preview) {
         browser.go("/nodes");
         browser.click("#" + action);
         browser.click("#voters vaadin-checkbox:last-of-type");
         browser.seeText("#preview", preview);
         browser.picture(action);
         browser.click("#submit");
-        browser.until("an outcome", () -> !browser.told().isEmpty());
+        browser.until("an outcome", () -> !browser.notifications().isEmpty());
         browser.until(
-                action + ", after: " + browser.told(),
-                () ->
-                        cluster.row("id", "n3", "node", "list").path("voter").asBoolean()
-                                == isWanted);
+                action + ", after: " + browser.notifications(),
+                () -> cluster.row("id", "n3", "node", "list").path("voter").asBoolean() == isVoter);
     }
 
     @Test
     @Order(4)
     @CarriesOut(view = "Nodes", value = "HAND_OVER")
-    void mastersAreSpreadOverTheNodes() throws Exception {
-        spread(() -> run("node", "balance"));
-        spread(this::balanceInTheConsole);
+    void balancesMastersOnRequest() throws Exception {
+        assertBalances(() -> run("node", "balance"));
+        assertBalances(this::balanceInTheConsole);
     }
 
     @Test
     @Order(5)
-    void mastersAreSpreadAgainWhenNothingHasChangedForAWhile() throws Exception {
-        spread(() -> spreadAfter("1"));
-        spreadAfter("300");
+    void balancesMastersAutomaticallyAfterAQuietPeriod() throws Exception {
+        assertBalances(() -> setBalanceDelay("1"));
+        setBalanceDelay("300");
     }
 
-    private void spreadAfter(String seconds) {
+    private void setBalanceDelay(String seconds) {
         browser.go("/settings");
         browser.type("#SPREAD_SECONDS", seconds);
         browser.click("#save");
-        browser.seeTold("Saved for all nodes.");
+        browser.seeNotification("Saved for all nodes.");
     }
 
     /** Puts both masters on one node; the action must then cause exactly one hand-over. */
-    private void spread(Runnable action) throws Exception {
+    private void assertBalances(Runnable action) throws Exception {
         awaitElectable();
         String master = cluster.master();
         if (masters().size() > 1) {
@@ -207,22 +205,22 @@ final class ClusterConfigurationTest {
 
     /** After a hand-over, the other replicas need a moment to follow the new master. */
     private void awaitElectable() throws Exception {
-        cluster.nodes().awaitInSync(ConsoleCluster.LIMIT);
+        cluster.nodes().awaitInSync(ConsoleCluster.TIMEOUT);
         cluster.await(
                 "all six replicas are electable",
                 () ->
-                        cluster.ask("broker-group", "list").findParents("electable").stream()
+                        cluster.query("broker-group", "list").findParents("electable").stream()
                                         .filter(it -> it.path("electable").asBoolean())
                                         .filter(it -> !it.path("state").asText().equals("SILENT"))
                                         .count()
                                 == 6);
     }
 
-    /** The group, term and cause of each election. */
+    /** Returns the group, term and cause of each election. */
     private List<String> elections() {
         List<String> all = new ArrayList<>();
         for (String group : BOTH) {
-            for (JsonNode election : cluster.ask("broker-group", "history", group)) {
+            for (JsonNode election : cluster.query("broker-group", "history", group)) {
                 all.add(
                         group
                                 + " "
@@ -244,32 +242,34 @@ final class ClusterConfigurationTest {
         browser.seeText("#preview", "hands over");
         browser.picture("balance");
         browser.click("#submit");
-        browser.until("an outcome", () -> !browser.told().isEmpty());
+        browser.until("an outcome", () -> !browser.notifications().isEmpty());
     }
 
     private JsonNode preview() {
-        return cluster.ask("node", "balance", "--dry-run");
+        return cluster.query("node", "balance", "--dry-run");
     }
 
     private Set<String> masters() {
         Set<String> masters =
-                new HashSet<>(cluster.ask("broker-group", "list").findValuesAsText("master"));
+                new HashSet<>(cluster.query("broker-group", "list").findValuesAsText("master"));
         masters.remove("");
         return masters;
     }
 
     @Test
     @Order(6)
-    void aTopicIsTakenFromAGroupWhenItIsConsumedThereAndComesBack() throws Exception {
+    void removesAConsumedTopicFromAGroupAndAddsItAgain() throws Exception {
         Set<String> received = ConcurrentHashMap.newKeySet();
         try (Waystation client =
                         Waystation.connect(ClientOptions.of(cluster.nodes().nameServers()));
                 Producer producer =
-                        client.producer(ProducerOptions.group("P").timeoutMs(SEND_MS_MAX))) {
+                        client.producer(ProducerOptions.group("P").timeoutMs(SEND_TIMEOUT_MS))) {
             producer.send(Message.of(TOPIC, "first"));
-            cluster.await("the first send's topic is in both groups", () -> places().equals(BOTH));
+            cluster.await(
+                    "the first send's topic is in both groups",
+                    () -> groupsWithTopic().equals(BOTH));
             cluster.await("both are written to", () -> send(producer, "before ").equals(BOTH));
-            Outcome early = cluster.tell("topic", "spread", TOPIC, "--groups", "g1");
+            Outcome early = cluster.execute("topic", "spread", TOPIC, "--groups", "g1");
             assertEquals(1, early.code(), early::toString);
             assertTrue(early.out().contains("no consumer group has asked for"), early::toString);
             assertEquals(Set.of("g1"), send(producer, "between "));
@@ -278,11 +278,13 @@ final class ClusterConfigurationTest {
             try (Consumer consumer =
                     client.consumer(options, message -> received.add(message.text()))) {
                 cluster.await(
-                        "it is consumed, and goes",
-                        () -> cluster.tell("topic", "spread", TOPIC, "--groups", "g1").code() == 0);
-                assertEquals(Set.of("g1"), places());
+                        "the topic is consumed and removed from g2",
+                        () ->
+                                cluster.execute("topic", "spread", TOPIC, "--groups", "g1").code()
+                                        == 0);
+                assertEquals(Set.of("g1"), groupsWithTopic());
                 assertEquals(Set.of("g1"), send(producer, "behind "));
-                Outcome back = cluster.tell("topic", "spread", "--all");
+                Outcome back = cluster.execute("topic", "spread", "--all");
                 assertEquals(0, back.code(), back::toString);
                 cluster.await(
                         "it is written everywhere again",
@@ -295,7 +297,7 @@ final class ClusterConfigurationTest {
 
     @Test
     @Order(7)
-    void aTopicBringsTheSettingsOfItsConsumerGroups() throws Exception {
+    void spreadingATopicCopiesItsConsumerGroupSettings() throws Exception {
         try (Waystation client =
                 Waystation.connect(ClientOptions.of(cluster.nodes().nameServers()))) {
             Admin admin = client.admin();
@@ -309,7 +311,7 @@ final class ClusterConfigurationTest {
         }
     }
 
-    /** The groups to which they went. */
+    /** Sends a series of messages and returns the broker groups that stored them. */
     private static Set<String> send(Producer producer, String text) {
         Set<String> groups = new HashSet<>();
         for (int i = 0; i < COUNT; i++) {
@@ -318,10 +320,10 @@ final class ClusterConfigurationTest {
         return groups;
     }
 
-    /** The groups that have the topic. */
-    private Set<String> places() {
+    /** Returns the broker groups that have the topic. */
+    private Set<String> groupsWithTopic() {
         Set<String> groups = new HashSet<>();
-        for (JsonNode queue : cluster.ask("topic", "show", TOPIC)) {
+        for (JsonNode queue : cluster.query("topic", "show", TOPIC)) {
             groups.add(queue.path("queue").asText().split("/", -1)[0]);
         }
         return groups;

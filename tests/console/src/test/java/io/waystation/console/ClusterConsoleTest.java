@@ -41,7 +41,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The console of one node of three; each test goes on where the one before it has left them. */
+/**
+ * Tests cluster operations in the console of a three-node cluster. The tests run in order and share
+ * the cluster's state.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("full")
@@ -50,18 +53,18 @@ final class ClusterConsoleTest {
     private static final String TOPIC = "handed-over";
     private static final int HAND_OVERS_MAX = 5;
 
-    /** Has no replica for some time. */
+    /** The node whose replica is removed and later added again. */
     private static final String SPARE = "n3";
 
     @AutoClose private Browser browser;
     @AutoClose private ConsoleCluster cluster;
     private String group;
 
-    /** The node that is killed first. */
+    /** The node that is killed to test the alarms. */
     private String victim = "";
 
     @BeforeAll
-    void begin() throws IOException {
+    void start() throws IOException {
         Browser.assumeInstalled();
         cluster = ConsoleCluster.start(1);
         group = cluster.group();
@@ -70,8 +73,8 @@ final class ClusterConsoleTest {
     }
 
     @AfterEach
-    void isRecorded(TestInfo test) {
-        Records.check(test, cluster.homes());
+    void checkAuditRecords(TestInfo test) {
+        AuditRecords.check(test, cluster.homes());
     }
 
     @Test
@@ -80,14 +83,14 @@ final class ClusterConsoleTest {
     @CarriesOut(
             view = "Broker groups",
             value = {"SEE_BROKER_GROUPS", "HAND_OVER"})
-    void handsAGroupOverUnderLoadAndThePictureChangesByItself() throws Exception {
+    void handsOverUnderLoadAndUpdatesTheOverview() throws Exception {
         String chip = "#chip-" + group + "-";
         browser.go("/");
         String before = seeMaster(chip);
         browser.picture("cluster");
-        AtomicBoolean enough = new AtomicBoolean();
+        AtomicBoolean stopped = new AtomicBoolean();
         ConcurrentLinkedQueue<String> sent = new ConcurrentLinkedQueue<>();
-        Thread load = Thread.ofPlatform().start(() -> send(sent, enough));
+        Thread load = Thread.ofPlatform().start(() -> send(sent, stopped));
         try {
             browser.until("messages", () -> !sent.isEmpty());
             String after = before;
@@ -95,7 +98,7 @@ final class ClusterConsoleTest {
                 browser.openTab();
                 handOver();
                 browser.firstTab();
-                // A busy machine can cause an election, which may give it back.
+                // An unplanned election may return the mastership to the previous node.
                 after = seeMaster(chip);
             }
             assertNotEquals(before, after);
@@ -106,14 +109,14 @@ final class ClusterConsoleTest {
             browser.seeText(chip + before, "slave");
             browser.picture("cluster-handed-over");
             int seen = sent.size();
-            browser.until("messages that the new master takes", () -> sent.size() > seen + 10);
+            browser.until("acknowledgements from the new master", () -> sent.size() > seen + 10);
         } finally {
-            enough.set(true);
+            stopped.set(true);
             load.join();
         }
     }
 
-    /** Again when it did not come about, which a busy machine can cause. */
+    /** Hands over the group in the console, and retries until that succeeds. */
     private void handOver() {
         browser.until(
                 "a hand-over",
@@ -124,26 +127,29 @@ final class ClusterConsoleTest {
                     String unused = seeMaster("#state-");
                     browser.picture("broker-groups");
                     browser.click("#hand-over");
-                    if (!isForetold("No acknowledged message is lost")) {
+                    if (!isPreviewed("No acknowledged message is lost")) {
                         return false;
                     }
                     browser.picture("hand-over");
                     browser.click("#submit");
-                    browser.until("an outcome", () -> !browser.told().isEmpty());
-                    return browser.told().contains("is master of " + group + ".");
+                    browser.until("an outcome", () -> !browser.notifications().isEmpty());
+                    return browser.notifications().contains("is master of " + group + ".");
                 });
         String unused = seeMaster("#state-");
     }
 
-    /** Whether the dialog says this, and not an obstacle, or a problem came instead of it. */
-    private boolean isForetold(String text) {
+    /** Waits for the preview or an error, and returns whether the preview contains the text. */
+    private boolean isPreviewed(String text) {
         browser.until(
                 "a preview, or a problem",
-                () -> browser.sees("#preview", " ") || !browser.told().isEmpty());
+                () -> browser.sees("#preview", " ") || !browser.notifications().isEmpty());
         return browser.sees("#preview", text);
     }
 
-    /** Who is master, once the page shows that one alone as it: others may be elected meanwhile. */
+    /**
+     * Waits until the page shows the current master, and no other node, as master. Returns that
+     * node.
+     */
     private String seeMaster(String badge) {
         String[] master = {""};
         browser.until(
@@ -159,15 +165,15 @@ final class ClusterConsoleTest {
         return master[0];
     }
 
-    /** A client that tries again, as applications do. */
-    private void send(ConcurrentLinkedQueue<String> sent, AtomicBoolean enough) {
+    /** Sends until stopped, and continues after a failed send as an application would. */
+    private void send(ConcurrentLinkedQueue<String> sent, AtomicBoolean stopped) {
         try (RocketClient client = ClientVersion.V5_5_0.connect(cluster.nodes().nameServers());
                 Producer producer = client.producer("console-test")) {
-            while (!enough.get()) {
+            while (!stopped.get()) {
                 try {
                     sent.add(producer.send(Outgoing.of(TOPIC, "x")).msgId());
                 } catch (ClientFailure e) {
-                    // The next send is the next try.
+                    // A send can fail during the hand-over; the loop sends the next message.
                 }
             }
         }
@@ -178,7 +184,7 @@ final class ClusterConsoleTest {
     @CarriesOut(
             view = "Nodes",
             value = {"DRAIN_NODE", "UNDRAIN_NODE"})
-    void drainsANodeAndLetsItBeMasterAgain() {
+    void drainsAndUndrainsANode() {
         String node = cluster.master();
         String state = "#state-" + node;
         awaitDrained(node, true, "drain", "cannot be a master until");
@@ -188,33 +194,33 @@ final class ClusterConsoleTest {
         browser.seeTextGone(state, "drained");
     }
 
-    /** Again when it did not come about, which a busy machine can cause. */
+    /** Drains or undrains the node, and retries until that succeeds. */
     private void awaitDrained(String node, boolean isWanted, String action, String preview) {
         browser.until(
                 action + " " + node,
                 () -> {
                     browser.go("/nodes");
                     browser.click("#state-" + node);
-                    carryOut(action, preview);
+                    confirm(action, preview);
                     return cluster.row("id", node, "node", "list").path("drained").asBoolean()
                             == isWanted;
                 });
     }
 
-    /** If the preview says this: a busy machine can cause another. */
-    private void carryOut(String action, String preview) {
+    /** Opens the action's dialog and confirms it if the preview contains the text. */
+    private void confirm(String action, String preview) {
         browser.click("#" + action);
-        if (isForetold(preview)) {
+        if (isPreviewed(preview)) {
             browser.picture(action);
             browser.click("#submit");
-            browser.until("an outcome", () -> !browser.told().isEmpty());
+            browser.until("an outcome", () -> !browser.notifications().isEmpty());
         }
     }
 
     @Test
     @Order(3)
     @CarriesOut(view = "Nodes", value = "RESTART_NODE")
-    void restartsANodeThatComesBackByItself() {
+    void restartsANode() {
         String node = "n2";
         long before = startedMs(node);
         browser.until(
@@ -222,11 +228,11 @@ final class ClusterConsoleTest {
                 () -> {
                     browser.go("/nodes");
                     browser.click("#state-" + node);
-                    carryOut("restart", node + " hands over its masters");
-                    return browser.told().contains(node + " is restarting.");
+                    confirm("restart", node + " hands over its masters");
+                    return browser.notifications().contains(node + " is restarting.");
                 });
-        browser.until("another life of " + node, () -> startedMs(node) > before);
-        cluster.nodes().awaitInSync(ConsoleCluster.LIMIT);
+        browser.until("the restart of " + node, () -> startedMs(node) > before);
+        cluster.nodes().awaitInSync(ConsoleCluster.TIMEOUT);
         browser.seeText("#state-" + node, "up");
     }
 
@@ -250,7 +256,7 @@ final class ClusterConsoleTest {
                         return true;
                     }
                     browser.click("#local-first");
-                    if (!isForetold("Producers in west write to")) {
+                    if (!isPreviewed("Producers in west write to")) {
                         return false;
                     }
                     browser.picture("local-first");
@@ -267,7 +273,9 @@ final class ClusterConsoleTest {
                 .seeTrafficStayIn(cluster.master().equals("n1") ? "west" : "east");
     }
 
-    /** The clients of this test have the addresses that go to the office. */
+    /**
+     * The test's clients connect from the loopback network, which it assigns to the zone "office".
+     */
     @Test
     @Order(5)
     @CarriesOut(view = "Zones", value = "CHANGE_NETWORKS")
@@ -276,13 +284,13 @@ final class ClusterConsoleTest {
                 "a refusal",
                 () -> {
                     openNetworks("10.3.0.0/33");
-                    return isForetold("'office@10.3.0.0/33' has a prefix that is too long");
+                    return isPreviewed("'office@10.3.0.0/33' has a prefix that is too long");
                 });
         browser.until(
                 "other networks",
                 () -> {
                     openNetworks("10.2.0.0/16, 127.0.0.0/8");
-                    if (!isForetold("Clients from 10.2.0.0/16, 127.0.0.0/8 write and read in")) {
+                    if (!isPreviewed("Clients from 10.2.0.0/16, 127.0.0.0/8 write and read in")) {
                         return false;
                     }
                     browser.seeText("#preview", "No client belongs to west by its address");
@@ -291,7 +299,7 @@ final class ClusterConsoleTest {
                     return browser.isAnswered("#zones", "127.0.0.0/8");
                 });
         browser.seeTextGone("#zones", "10.3.0.0/16");
-        new ZoneClients(browser, cluster, TOPIC).seeSilentClientIn("office");
+        new ZoneClients(browser, cluster, TOPIC).seeUndeclaredClientIn("office");
     }
 
     private void openNetworks(String networks) {
@@ -304,51 +312,56 @@ final class ClusterConsoleTest {
     @Test
     @Order(6)
     @CarriesOut(view = "Broker groups", value = "REMOVE_REPLICA")
-    void takesTheReplicaOfANode() {
+    void removesAReplica() {
         awaitMember(false, "remove-replica", SPARE + " hands over if it is the master");
         browser.seeText("#broker-groups", "2/2");
         Path aside = cluster.home(SPARE).resolve("data/groups/" + group + ".removed-1");
-        browser.until("its data put aside", () -> Files.isDirectory(aside));
+        browser.until("the removed replica's data in quarantine", () -> Files.isDirectory(aside));
     }
 
-    /** Again when it did not come about, which a busy machine can cause. */
+    /** Adds or removes the spare node's replica, and retries until that succeeds. */
     private void awaitMember(boolean isWanted, String action, String preview) {
         browser.until(
                 action + " " + SPARE,
                 () -> {
                     browser.go("/broker-groups");
-                    carryOut(action, preview);
+                    confirm(action, preview);
                     JsonNode now = cluster.row("name", group, "broker-group", "list");
                     return now.path("members").toString().contains(SPARE) == isWanted;
                 });
     }
 
-    /** The first node has died, and alone had every message; the spare one sees to the other. */
+    /**
+     * The only in-sync replica is on the killed first node, so the election is ordered in the spare
+     * node's console.
+     */
     @Test
     @Order(7)
     @CarriesOut(view = "Broker groups", value = "ELECT_UNCLEAN")
-    void goesOnWithoutMessagesThatOnlyADeadNodeHas() throws Exception {
-        new LoneMessages(cluster).make();
+    void electsAnOutOfSyncReplicaUncleanly() throws Exception {
+        new UnreplicatedMessages(cluster).produce();
         browser.moveTo(cluster.url(SPARE));
         ConsoleNode.signIn(browser);
         browser.until(
                 "a master that lacks messages",
                 () -> {
                     browser.go("/broker-groups");
-                    carryOut("elect-unclean", LoneMessages.FIRST + " cannot be reached");
-                    return cluster.askAt(SPARE, "broker-group", "list")
+                    confirm("elect-unclean", UnreplicatedMessages.FIRST + " cannot be reached");
+                    return cluster.queryAt(SPARE, "broker-group", "list")
                             .path(0)
                             .path("master")
                             .asText()
-                            .equals(LoneMessages.SECOND);
+                            .equals(UnreplicatedMessages.SECOND);
                 });
         try (RocketClient client = ClientVersion.V5_5_0.connect(cluster.nodes().nameServers());
                 Producer producer = client.producer("console-test")) {
-            browser.until("a message that it takes", () -> ZoneClients.isSent(producer, TOPIC));
+            browser.until(
+                    "an acknowledgement from the new master",
+                    () -> ZoneClients.isSent(producer, TOPIC));
         }
     }
 
-    /** What is lost to the others is in the first node's quarantine when that is back. */
+    /** When the first node returns, it quarantines the messages that the unclean election lost. */
     @Test
     @Order(8)
     @CarriesOut(
@@ -359,34 +372,34 @@ final class ClusterConsoleTest {
                 "REPUBLISH_QUARANTINE",
                 "REMOVE_QUARANTINE"
             })
-    void publishesAgainWhatAnOldMasterHadAlone() throws Exception {
-        cluster.nodes().start(List.of(LoneMessages.FIRST), ConsoleCluster.LIMIT);
-        LoneMessages lone = new LoneMessages(cluster);
-        cluster.await("they are put aside", lone::areKept);
+    void republishesQuarantinedMessages() throws Exception {
+        cluster.nodes().start(List.of(UnreplicatedMessages.FIRST), ConsoleCluster.TIMEOUT);
+        UnreplicatedMessages unreplicated = new UnreplicatedMessages(cluster);
+        cluster.await("the messages are quarantined", unreplicated::areQuarantined);
         browser.moveTo(cluster.url());
         ConsoleNode.signIn(browser);
         browser.go("/quarantine");
-        browser.clickCell("#tails", LoneMessages.TOPIC);
+        browser.clickCell("#tails", UnreplicatedMessages.TOPIC);
         browser.click("#show-messages");
         browser.clickCell("#messages", "0");
         String message = browser.text("#detail").lines().findFirst().orElseThrow();
         browser.picture("quarantine");
         String exported = browser.download("#export-messages");
-        assertTrue(exported.contains("\"topic\":\"" + LoneMessages.TOPIC + "\""), exported);
-        assertFalse(lone.stored().contains(message), "nobody else had it");
+        assertTrue(exported.contains("\"topic\":\"" + UnreplicatedMessages.TOPIC + "\""), exported);
+        assertFalse(unreplicated.stored().contains(message), "the message was not replicated");
 
-        browser.until(message + " stored again", () -> isPublishedAgain(lone, message));
-        browser.clickCell("#tails", LoneMessages.TOPIC);
+        browser.until(message + " stored again", () -> isPublishedAgain(unreplicated, message));
+        browser.clickCell("#tails", UnreplicatedMessages.TOPIC);
         browser.click("#remove-tail");
         browser.click("#confirm");
-        browser.seeTextGone("#tails", LoneMessages.TOPIC);
-        assertFalse(lone.areKept());
+        browser.seeTextGone("#tails", UnreplicatedMessages.TOPIC);
+        assertFalse(unreplicated.areQuarantined());
     }
 
-    /** Not while the group has no master, which a busy machine can cause. */
-    private boolean isPublishedAgain(LoneMessages lone, String message) {
+    /** Republishes the quarantined tail, and returns whether the message is stored. */
+    private boolean isPublishedAgain(UnreplicatedMessages unreplicated, String message) {
         browser.go("/quarantine");
-        browser.clickCell("#tails", LoneMessages.TOPIC);
+        browser.clickCell("#tails", UnreplicatedMessages.TOPIC);
         browser.click("#republish");
         if (browser.isAnswered("#republished", "to be stored")) {
             browser.picture("republish");
@@ -395,16 +408,16 @@ final class ClusterConsoleTest {
                     "an outcome",
                     () ->
                             !browser.sees("#republished", "to be stored")
-                                    || !browser.told().isEmpty());
+                                    || !browser.notifications().isEmpty());
         }
         browser.click("#close");
-        return lone.stored().contains(message);
+        return unreplicated.stored().contains(message);
     }
 
     @Test
     @Order(9)
     @CarriesOut(view = "Broker groups", value = "ADD_REPLICA")
-    void givesTheNodeAReplicaAgain() {
+    void addsAReplica() {
         awaitMember(true, "add-replica", SPARE + " starts with an empty replica");
         browser.seeText("#broker-groups", "3/3");
         browser.seeText("#state-" + SPARE, "slave");
@@ -414,7 +427,7 @@ final class ClusterConsoleTest {
     @Test
     @Order(10)
     @CarriesOut(view = "Nodes", value = "SEE_NODES")
-    void showsWhichNodeIsGone() {
+    void showsAKilledNodeAsUnreachable() {
         victim = cluster.master().equals("n2") ? "n3" : "n2";
         browser.go("/nodes");
         browser.seeText("#state-" + victim, "up");
@@ -424,7 +437,7 @@ final class ClusterConsoleTest {
         browser.seeText("#state-" + victim, "unreachable");
     }
 
-    /** It still is. */
+    /** The node that the previous test killed is still down. */
     @Test
     @Order(11)
     @CarriesOut(view = "Overview", value = "SEE_CLUSTER")
@@ -432,17 +445,17 @@ final class ClusterConsoleTest {
     @CarriesOut(
             view = "Settings",
             value = {"SEE_SETTINGS", "CHANGE_SETTINGS", "TEST_NOTIFICATION"})
-    void tellsByAlarmAndWebHookWhichNodeIsGone() throws IOException {
+    void reportsAnUnreachableNodeByAlarmAndWebHook() throws IOException {
         browser.go("/");
         browser.seeText("#alarms", "unreachable");
         browser.picture("alarms");
-        Queue<String> told = new ConcurrentLinkedQueue<>();
+        Queue<String> requests = new ConcurrentLinkedQueue<>();
         HttpServer hook =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         hook.createContext(
                 "/",
                 exchange -> {
-                    told.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+                    requests.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
                     exchange.sendResponseHeaders(204, -1);
                     exchange.close();
                 });
@@ -451,13 +464,13 @@ final class ClusterConsoleTest {
             browser.go("/settings");
             browser.type("#WEB_HOOK", "http://127.0.0.1:" + hook.getAddress().getPort() + "/");
             browser.click("#save");
-            browser.seeTold("Saved for all nodes.");
+            browser.seeNotification("Saved for all nodes.");
             browser.click("#test-notification");
-            browser.seeTold("Test notification sent.");
+            browser.seeNotification("Test notification sent.");
             browser.picture("settings");
             browser.until(
                     "the alarm",
-                    () -> told.stream().anyMatch(text -> text.contains("\"NODE_SILENT\"")));
+                    () -> requests.stream().anyMatch(text -> text.contains("\"NODE_SILENT\"")));
         } finally {
             hook.stop(0);
         }
@@ -466,10 +479,10 @@ final class ClusterConsoleTest {
         browser.picture("cluster-charts");
     }
 
-    /** Two of three nodes are gone then: no voter leads. */
+    /** After this test's kill, two of three nodes are down and the controller has no leader. */
     @Test
     @Order(12)
-    void theLastNodesConsoleKnowsTheUsersAndWhatWasDoneAtTheOthers() throws Exception {
+    void theLastNodeKeepsAccountsAndAuditRecordsWithoutAQuorum() throws Exception {
         Api api = new Api(cluster.url(victim.equals("n2") ? "n3" : "n2"));
         assertEquals(200, api.signIn(ConsoleNode.ADMINISTRATOR, ConsoleNode.PASSWORD));
         browser.until("the first node's audit log", () -> audit(api).contains("TEST_NOTIFICATION"));

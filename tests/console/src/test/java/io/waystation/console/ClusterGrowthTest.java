@@ -26,9 +26,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Takes three default nodes to three zones and three groups in a browser, replaces the first node
- * with a fourth and restarts all, under load and without editing a file. TLS and access control are
- * on, as the wizard proposes.
+ * Grows three default nodes into a cluster with three zones and three groups, replaces the first
+ * node with a fourth, and restarts all nodes. Runs in a browser, under load and without editing a
+ * file. TLS and access control are on, as the wizard proposes.
  */
 @Tag("full")
 @Tag("console")
@@ -66,7 +66,10 @@ final class ClusterGrowthTest {
         }
     }
 
-    /** Runs in a network namespace of its own, which routes between those of the nodes. */
+    /**
+     * Runs the scenario. This JVM has its own network namespace, which routes between the nodes'
+     * namespaces.
+     */
     public static void main(String[] arguments) throws IOException {
         try (NamedHosts hosts = new NamedHosts(List.of("n1", "n2", "n3", "n4"));
                 Browser browser =
@@ -77,7 +80,7 @@ final class ClusterGrowthTest {
 
     private record Scenario(NamedHosts hosts, Browser browser) {
         void run() throws IOException {
-            Optional<Credentials> keys = Optional.of(found());
+            Optional<Credentials> keys = Optional.of(createCluster());
             join("n2", "zone-b");
             join("n3", "zone-c");
             hosts.await("n1", "topic create orders --queues 2", _ -> true);
@@ -117,8 +120,10 @@ final class ClusterGrowthTest {
             }
         }
 
-        /** Returns the application keys that the wizard shows. */
-        private Credentials found() throws IOException {
+        /**
+         * Creates the cluster with the setup wizard and returns the application keys that it shows.
+         */
+        private Credentials createCluster() throws IOException {
             beginWizard("n1", "zone-a");
             browser.click("#next");
             browser.click("#strategy vaadin-radio-button:nth-of-type(2)");

@@ -27,8 +27,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /**
- * One node from its first start on, and who may do what there; each test goes on where the one
- * before it has left it.
+ * Tests the setup, accounts and permissions of one node from its first start. The tests run in
+ * order and share the node's state.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -42,29 +42,32 @@ final class ConsoleTest {
             Locations.root().resolve("plugins/sample-strategy/target/sample-strategy-1.0.0.jar");
     private static final String JOINING = "n2";
 
-    /** Here many sign in: with the first alone a password takes ten times as long. */
+    /**
+     * Enables the optimizing compiler. These tests sign in often, and password hashing takes ten
+     * times as long without it.
+     */
     private static final String BOTH_COMPILERS = "-XX:TieredStopAtLevel=4";
 
     @AutoClose private Browser browser;
     @AutoClose private ConsoleNode node;
-    private Api ofVera;
+    private Api veraApi;
 
     @BeforeAll
-    void begin() {
+    void start() {
         Browser.assumeInstalled();
         node = ConsoleNode.startReachable(BOTH_COMPILERS);
         browser = Browser.open(node.url(), "en-US");
-        ofVera = new Api(node.url());
+        veraApi = new Api(node.url());
     }
 
     @AfterEach
-    void isRecorded(TestInfo test) {
-        Records.check(test, List.of(node.home()));
+    void checkAuditRecords(TestInfo test) {
+        AuditRecords.check(test, List.of(node.home()));
     }
 
     @Test
     @Order(1)
-    void firstStartTakesTheCodeAndMakesTheAdministrator() throws Exception {
+    void firstStartRequiresTheSetupCodeAndCreatesTheAdministrator() throws Exception {
         browser.go("/");
         browser.seePath("/setup");
         Path code = node.home().resolve("data/setup-code");
@@ -91,7 +94,7 @@ final class ConsoleTest {
     @Order(2)
     @CarriesOut(view = "Nodes", value = "SET_UP_NODE")
     @CarriesOut(view = "Set up this node", value = "SET_UP_NODE")
-    void theGuideBeginsAClusterAndGoesOnAfterTheRestart() throws Exception {
+    void theWizardCreatesAClusterAndResumesAfterTheRestart() throws Exception {
         browser.go("/nodes");
         browser.click("#set-up");
         browser.type("#node-zone", "cellar");
@@ -116,7 +119,7 @@ final class ConsoleTest {
     }
 
     private boolean isSync() {
-        JsonNode group = node.ask("broker-group", "list").path(0);
+        JsonNode group = node.query("broker-group", "list").path(0);
         return group.path("strategy").asText().equals("sync");
     }
 
@@ -193,9 +196,9 @@ final class ConsoleTest {
         browser.seeText("#users", "Operator");
         browser.seeGone("#user-role");
         browser.picture("users");
-        assertEquals(200, ofVera.signIn("vera", ConsoleNode.PASSWORD));
-        assertEquals(200, ofVera.call("POST", "/topics", "{\"name\": \"made-by-vera\"}"));
-        assertEquals(403, ofVera.call("GET", "/audit", ""), "for administrators");
+        assertEquals(200, veraApi.signIn("vera", ConsoleNode.PASSWORD));
+        assertEquals(200, veraApi.call("POST", "/topics", "{\"name\": \"made-by-vera\"}"));
+        assertEquals(403, veraApi.call("GET", "/audit", ""), "for administrators");
     }
 
     @Test
@@ -203,14 +206,14 @@ final class ConsoleTest {
     @CarriesOut(
             view = "Audit log",
             value = {"SEE_AUDIT", "EXPORT_AUDIT"})
-    void auditShowsWhatWasDoneAndChecksItsChain() {
+    void filtersVerifiesAndExportsTheAuditLog() {
         browser.go("/audit");
         browser.seeText("#audit", "CHANGE_ROLE");
         browser.type("#filter", "add_user");
         browser.seeText("#audit", "vera");
         browser.seeTextGone("#audit", "CHANGE_ROLE");
         browser.click("#check-chain");
-        browser.seeTold("Integrity verified");
+        browser.seeNotification("Integrity verified");
         browser.picture("audit");
         String csv = browser.download("#export-csv");
         assertTrue(csv.startsWith("number,at,who,"), csv);
@@ -225,7 +228,7 @@ final class ConsoleTest {
     @CarriesOut(
             view = "Node log",
             value = {"SEE_LOG", "EXPORT_LOG", "SEE_THREADS"})
-    void showsTheLogAsItIsWrittenAndWhatThreadsDo() throws Exception {
+    void tailsTheLogAndExportsAThreadDump() throws Exception {
         browser.go("/log");
         browser.seeText("#log", "INFO");
         browser.type("#filter", "admin");
@@ -278,7 +281,7 @@ final class ConsoleTest {
         assertEquals(400, api.call("POST", "/settings", "{\"DISK_PERCENT\": \"101\"}"));
         assertEquals(200, api.call("POST", "/settings", "{\"DISK_PERCENT\": \"80\"}"));
         assertTrue(api.get("/settings").contains("\"DISK_PERCENT\":\"80\""));
-        assertEquals(400, api.call("POST", "/alarms/test", ""), "nobody is to be told");
+        assertEquals(400, api.call("POST", "/alarms/test", ""), "no recipient is configured");
         assertEquals(204, api.call("DELETE", "/topics/made-by-the-api", ""));
         assertEquals(404, api.call("GET", "/topics/made-by-the-api", ""));
         assertEquals(204, api.call("DELETE", "/session", ""));
@@ -320,7 +323,7 @@ final class ConsoleTest {
         browser.type("#again", NEW_PASSWORD);
         browser.picture("account");
         browser.click("#change-password");
-        browser.seeTold("Password changed");
+        browser.seeNotification("Password changed");
         assertEquals(401, earlier.call("GET", "/topics", ""), "a session of the old password");
         assertEquals(401, earlier.signIn(ConsoleNode.ADMINISTRATOR, ConsoleNode.PASSWORD));
         assertEquals(200, earlier.signIn(ConsoleNode.ADMINISTRATOR, NEW_PASSWORD));
@@ -332,7 +335,7 @@ final class ConsoleTest {
         browser.click("#end-session");
         browser.click("#confirm");
         browser.seeTextGone("#sessions", "vera");
-        assertEquals(401, ofVera.call("GET", "/topics", ""), "the session was ended");
+        assertEquals(401, veraApi.call("GET", "/topics", ""), "the session was ended");
         assertEquals(200, earlier.call("GET", "/topics", ""), "another was not");
     }
 
@@ -350,7 +353,7 @@ final class ConsoleTest {
 
     @Test
     @Order(11)
-    void speaksChineseAndShowsDarkColours() {
+    void switchesToChineseAndTheDarkTheme() {
         browser.go("/audit");
         browser.choose("#language", "中文");
         browser.seeText("#check-chain", "校验完整性");
@@ -366,10 +369,10 @@ final class ConsoleTest {
     @Order(12)
     @CarriesOut(view = "Nodes", value = "INVITE_NODE")
     @CarriesOut(view = "Broker groups", value = "ADD_REPLICA")
-    void invitesANodeThatJoinsByItsOwnGuideAndGetsAReplica() {
+    void aNodeJoinsWithATokenAndGetsAReplica() {
         browser.go("/nodes");
         browser.click("#invite");
-        String invitation = browser.areaText("#invitation");
+        String joinToken = browser.areaText("#invitation");
         assertEquals("Close", browser.text(":has(> #submit)"), "nothing to cancel");
         try (ConsoleNode joining = ConsoleNode.startReachable();
                 Browser own = Browser.open(joining.url(), "en-US")) {
@@ -378,7 +381,7 @@ final class ConsoleTest {
             own.click("#submit");
             own.type("#node-name", JOINING);
             own.click("#next");
-            own.typeArea("#invitation", invitation);
+            own.typeArea("#invitation", joinToken);
             own.click("#next");
             own.seeText("#changes", "cluster.nodes = ");
             own.picture("join");
@@ -391,13 +394,13 @@ final class ConsoleTest {
             browser.click("#add-replica");
             browser.seeText("#preview", JOINING + " starts with an empty replica");
             browser.click("#submit");
-            browser.until("two replicas in sync", () -> isCopied(joining));
+            browser.until("two replicas in sync", () -> isInSync(joining));
         }
     }
 
-    /** As the new one's node knows. */
-    private static boolean isCopied(ConsoleNode joining) {
-        JsonNode inSync = joining.ask("broker-group", "list").path(0).path("inSync");
+    /** Returns whether the joining node reports two in-sync replicas, including its own. */
+    private static boolean isInSync(ConsoleNode joining) {
+        JsonNode inSync = joining.query("broker-group", "list").path(0).path("inSync");
         return inSync.size() == 2 && inSync.toString().contains(JOINING);
     }
 

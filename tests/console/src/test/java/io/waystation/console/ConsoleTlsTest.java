@@ -35,17 +35,17 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManagerFactory;
 
-/** The console over HTTPS, with certificates that are really checked. */
+/** Tests the console over HTTPS, with clients that verify its certificate. */
 final class ConsoleTlsTest {
 
     @Test
-    void otherMachinesMeetHttpsFromTheFirstMinute() throws Exception {
+    void aConsoleOnAllAddressesUsesHttpsFromTheFirstStart() throws Exception {
         Browser.assumeInstalled();
         try (ConsoleNode node = ConsoleNode.start("console.address=0.0.0.0")) {
-            Path folder = node.home().resolve("data/console-tls");
-            assertEquals("rwx------", rights(folder));
-            assertEquals("rw-------", rights(folder.resolve("keystore.p12")));
-            X509Certificate certificate = certificate(folder.resolve("certificate.pem"));
+            Path directory = node.home().resolve("data/console-tls");
+            assertEquals("rwx------", permissions(directory));
+            assertEquals("rw-------", permissions(directory.resolve("keystore.p12")));
+            X509Certificate certificate = certificate(directory.resolve("certificate.pem"));
             assertTrue(
                     node.output().contains("SHA-256 is " + fingerprint(certificate)), node::output);
 
@@ -64,7 +64,7 @@ final class ConsoleTlsTest {
                     get(HttpClient.newHttpClient(), "http://" + node.address() + "/login");
             assertEquals(302, plain.statusCode());
             assertEquals(node.url() + "/login", plain.headers().firstValue("Location").orElse(""));
-            aBrowserSetsTheNodeUp(node, certificate);
+            setUpInBrowser(node, certificate);
 
             Api api = new Api(node.url(), strict);
             assertEquals(200, api.signIn(ConsoleNode.ADMINISTRATOR, ConsoleNode.PASSWORD));
@@ -75,9 +75,10 @@ final class ConsoleTlsTest {
     }
 
     /**
-     * It takes the one key that it is told; what the node pushes comes over the same connection.
+     * Sets up the node in a browser that trusts only this certificate's key, and checks that server
+     * push works over HTTPS.
      */
-    private static void aBrowserSetsTheNodeUp(ConsoleNode node, X509Certificate certificate)
+    private static void setUpInBrowser(ConsoleNode node, X509Certificate certificate)
             throws GeneralSecurityException {
         String key =
                 Base64.getEncoder().encodeToString(sha256(certificate.getPublicKey().getEncoded()));
@@ -101,11 +102,11 @@ final class ConsoleTlsTest {
     @Test
     @Tag("full")
     @Tag("console")
-    void takesItsOwnersKeyStoreOrSaysWhichSettingIsWrong(@TempDir Path folder) throws Exception {
-        Path keystore = folder.resolve("own.p12");
-        Path password = Files.writeString(folder.resolve("password"), "of the owner\n");
-        Path wrong = Files.writeString(folder.resolve("wrong"), "of another\n");
-        makeKeyStore(keystore, password);
+    void usesAConfiguredKeyStoreOrNamesTheWrongSetting(@TempDir Path directory) throws Exception {
+        Path keystore = directory.resolve("own.p12");
+        Path password = Files.writeString(directory.resolve("password"), "of the owner\n");
+        Path wrong = Files.writeString(directory.resolve("wrong"), "of another\n");
+        createKeyStore(keystore, password);
         try (ConsoleNode node =
                 ConsoleNode.start(
                         "console.tls.keystore=" + keystore,
@@ -127,7 +128,7 @@ final class ConsoleTlsTest {
         assertTrue(message.contains(wrong + " (console.tls.passwordFile)"), message);
     }
 
-    private static void makeKeyStore(Path keystore, Path password) throws Exception {
+    private static void createKeyStore(Path keystore, Path password) throws Exception {
         Process keytool =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin/keytool").toString(),
@@ -149,7 +150,7 @@ final class ConsoleTlsTest {
         assertEquals(0, keytool.waitFor());
     }
 
-    private static String rights(Path path) throws IOException {
+    private static String permissions(Path path) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
     }
 
@@ -171,7 +172,7 @@ final class ConsoleTlsTest {
         return MessageDigest.getInstance("SHA-256").digest(bytes);
     }
 
-    /** Trusts this certificate alone, and checks that it is for the host that it asks. */
+    /** Returns a client that trusts only this certificate and verifies the host name. */
     private static HttpClient client(X509Certificate certificate) throws Exception {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);

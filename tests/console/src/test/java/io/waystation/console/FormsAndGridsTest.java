@@ -49,7 +49,7 @@ final class FormsAndGridsTest {
         browser.navigate("/backups");
         browser.click("#create-backup");
         assertRejected("#backup-folder", "relative", "#submit", "目录须为绝对路径：relative");
-        browser.seeTold("绝对路径：relative");
+        browser.seeNotification("绝对路径：relative");
     }
 
     @Test
@@ -62,7 +62,7 @@ final class FormsAndGridsTest {
         browser.type("#WEB_HOOK", "");
         browser.type("#DISK_PERCENT", "99");
         browser.click("#save");
-        browser.seeTold("已保存");
+        browser.seeNotification("已保存");
 
         browser.navigate("/guide");
         browser.click("#next");

@@ -56,8 +56,8 @@ final class JmsConsoleTest {
     }
 
     @AfterEach
-    void isRecorded(TestInfo test) {
-        Records.check(test, List.of(node.home()));
+    void checkAuditRecords(TestInfo test) {
+        AuditRecords.check(test, List.of(node.home()));
     }
 
     @Test
@@ -82,18 +82,18 @@ final class JmsConsoleTest {
     @Test
     void managesMessagesByCommandLine() {
         String name = "jms/50% off";
-        node.ask("jms", "put", name, "deliveriesMax=3");
+        node.query("jms", "put", name, "deliveriesMax=3");
         send("cli", "one");
-        assertEquals(1, node.ask("jms", "move", "cli", name).findValue("messages").asInt());
-        assertEquals(List.of("one"), node.ask("jms", "browse", name).findValuesAsText("preview"));
-        assertEquals(1, node.ask("jms", "retry", name).findValue("messages").asInt());
+        assertEquals(1, node.query("jms", "move", "cli", name).findValue("messages").asInt());
+        assertEquals(List.of("one"), node.query("jms", "browse", name).findValuesAsText("preview"));
+        assertEquals(1, node.query("jms", "retry", name).findValue("messages").asInt());
         assertEquals(
                 1,
-                node.ask("jms", "purge", "cli", "--yes", "--selector", "JMSPriority = 4")
+                node.query("jms", "purge", "cli", "--yes", "--selector", "JMSPriority = 4")
                         .findValue("messages")
                         .asInt());
         assertEquals(0, CommandLine.tell(node.home(), "jms", "delete", name, "--yes").code());
-        assertFalse(node.ask("jms", "list").findValuesAsText("name").contains(name));
+        assertFalse(node.query("jms", "list").findValuesAsText("name").contains(name));
     }
 
     @Test
@@ -175,7 +175,7 @@ final class JmsConsoleTest {
             xa.getXAResource().prepare(xid);
         }
         assertEquals(
-                List.of("abandoned"), node.ask("jms", "subscriptions").findValuesAsText("name"));
+                List.of("abandoned"), node.query("jms", "subscriptions").findValuesAsText("name"));
         browser.go("/jms");
         browser.click("#subscriptions-tab");
         browser.clickCell("#subscriptions", "abandoned");
@@ -188,10 +188,10 @@ final class JmsConsoleTest {
         browser.click("#jms-commit");
         browser.click("#confirm");
         awaitAttribute("xa", "depth", 1);
-        String xid = node.ask("jms", "transactions").findValue("xid").asText();
+        String xid = node.query("jms", "transactions").findValue("xid").asText();
         assertEquals(
                 0, CommandLine.tell(node.home(), "jms", "resolve", xid, "forget", "--yes").code());
-        assertEquals(0, node.ask("jms", "transactions").size());
+        assertEquals(0, node.query("jms", "transactions").size());
     }
 
     private void send(String queue, String text) {

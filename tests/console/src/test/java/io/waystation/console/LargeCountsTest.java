@@ -24,8 +24,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * How long the first page of a view takes where there is much of everything: from the click to the
- * first line in the browser. Prints a row for each view.
+ * Measures the time from a click to the first row in the browser, on a node with many topics,
+ * groups, audit records and messages. Prints one result per view.
  */
 @EnabledIfSystemProperty(
         named = "large.messages",
@@ -33,15 +33,18 @@ import java.util.stream.Stream;
         disabledReason = "A measurement of many minutes: see tests/README.md")
 final class LargeCountsTest {
     private static final int MESSAGES = Integer.getInteger("large.messages", 0);
-    private static final long BOUND_MS = Long.getLong("large.boundMs", 300);
+    private static final long LIMIT_MS = Long.getLong("large.boundMs", 300);
     private static final int TOPICS = 10_000;
     private static final int AUDIT_RECORDS = 1_000_000;
     private static final int ROUNDS = 11;
-    private static final int UNDER_WAY_MAX = 20_000;
+    private static final int IN_FLIGHT_MAX = 20_000;
     private static final String QUEUE = "large-queue";
     private static final String FIND = "#find";
 
-    /** Clicks something, and notes after how many milliseconds a text is in a grid. */
+    /**
+     * A script that clicks an element and records the milliseconds until a grid shows the given
+     * text.
+     */
     private static final String CLICK =
             """
             const [css, grid, text] = arguments;
@@ -58,7 +61,7 @@ final class LargeCountsTest {
             """;
 
     @Test
-    void firstPagesComeAtOnce() throws Exception {
+    void firstPagesLoadWithinTheLimit() throws Exception {
         Browser.assumeInstalled();
         try (ConsoleNode node = ConsoleNode.start();
                 Browser browser = Browser.open(node.url(), "en-US")) {
@@ -84,20 +87,23 @@ final class LargeCountsTest {
                                 admin.putTopic(new TopicConfig("topic-" + i, 1, 1, 6, false));
                                 admin.putGroup(new SubscriptionGroupConfig("group-" + i, 16));
                             });
-            Semaphore room = new Semaphore(UNDER_WAY_MAX);
+            Semaphore permits = new Semaphore(IN_FLIGHT_MAX);
             try (Producer producer = client.producer(ProducerOptions.group("large"))) {
                 for (int i = 0; i < MESSAGES; i++) {
-                    room.acquire();
+                    permits.acquire();
                     var unused =
                             producer.sendAsync(Message.of(QUEUE, "message " + i))
-                                    .whenComplete((receipt, failure) -> room.release());
+                                    .whenComplete((receipt, failure) -> permits.release());
                 }
-                room.acquire(UNDER_WAY_MAX);
+                permits.acquire(IN_FLIGHT_MAX);
             }
         }
     }
 
-    /** As many as it keeps; a view does not look whether their hashes fit. */
+    /**
+     * Fills the audit table to its retention limit. The hashes are invalid, but listing records
+     * does not verify them.
+     */
     private static void fillAudit(ConsoleNode node) {
         String file = node.home().resolve("data/management/management").toAbsolutePath().toString();
         try (Connection connection = DriverManager.getConnection("jdbc:h2:" + file, "sa", "");
@@ -122,15 +128,15 @@ final class LargeCountsTest {
     private static void measure(
             Browser browser, String view, String clicked, String grid, String text) {
         List<Long> rounds =
-                Stream.generate(() -> measured(browser, clicked, grid, text))
+                Stream.generate(() -> measureOnce(browser, clicked, grid, text))
                         .limit(ROUNDS)
                         .toList();
         long median = rounds.stream().sorted().skip(ROUNDS / 2).findFirst().orElseThrow();
         System.out.printf("| %s | %d | %s |%n", view, median, rounds);
-        assertTrue(median <= BOUND_MS, view + " takes " + median + " ms");
+        assertTrue(median <= LIMIT_MS, view + " takes " + median + " ms");
     }
 
-    private static long measured(Browser browser, String clicked, String grid, String text) {
+    private static long measureOnce(Browser browser, String clicked, String grid, String text) {
         browser.click(menu("quarantine"));
         browser.see("#tails");
         if (clicked.equals(FIND)) {
@@ -140,7 +146,7 @@ final class LargeCountsTest {
             browser.click(FIND);
             browser.seeTextGone("#messages", "message ");
             browser.type("#offset", "");
-            browser.until("the node knows that", () -> true);
+            browser.until("the server has processed the input", () -> true);
         }
         Object unused = browser.script(CLICK, clicked, grid, text);
         double[] tookMs = {0};

@@ -40,8 +40,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Topics, consumer groups, messages and their backups in the console of one node; each test goes on
- * where the one before it has left it.
+ * Tests topics, consumer groups, messages and backups in the console of one node. The tests run in
+ * order and share the node's state.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -57,7 +57,7 @@ final class MessagingConsoleTest {
     @AutoClose private ConsoleNode node;
 
     @BeforeAll
-    void begin() {
+    void start() {
         Browser.assumeInstalled();
         node = ConsoleNode.start();
         browser = Browser.open(node.url(), "en-US");
@@ -65,8 +65,8 @@ final class MessagingConsoleTest {
     }
 
     @AfterEach
-    void isRecorded(TestInfo test) {
-        Records.check(test, List.of(node.home()));
+    void checkAuditRecords(TestInfo test) {
+        AuditRecords.check(test, List.of(node.home()));
     }
 
     @Test
@@ -156,7 +156,7 @@ final class MessagingConsoleTest {
     @Order(4)
     @CarriesOut(view = "Consumer groups", value = "SEE_MESSAGES")
     @CarriesOut(view = "Messages", value = "RESEND_MESSAGE")
-    void sendsDeadLettersAgain() {
+    void resendsDeadLetters() {
         try (RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer())) {
             client.producer("console-test").send(Outgoing.of(FAILING, "fails at first"));
             client.pushConsumer(
@@ -212,7 +212,7 @@ final class MessagingConsoleTest {
         browser.click("#submit");
         browser.seeText("#groups", CREATED);
         browser.seeGone("#group-name");
-        assertTrue(node.ask("group", "list").findValuesAsText("group").contains(CREATED));
+        assertTrue(node.query("group", "list").findValuesAsText("group").contains(CREATED));
 
         assertNotEquals(Set.of(0L), committed());
         browser.clickCell("#groups", GROUP);
@@ -264,11 +264,13 @@ final class MessagingConsoleTest {
             browser.typeTime("#from", target);
             browser.click("#find");
             browser.seeText("#page-status", "1–7 of 7");
-            assertEquals("", browser.told());
+            assertEquals("", browser.notifications());
         }
     }
 
-    /** Offsets in the queues of the topic, as a client of the group sees them. */
+    /**
+     * Returns the group's committed offsets in the topic's queues, as read by a RocketMQ client.
+     */
     private Set<Long> committed() {
         try (RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer());
                 PullConsumer consumer = client.pullConsumer(GROUP)) {
@@ -301,7 +303,7 @@ final class MessagingConsoleTest {
     @Test
     @Order(6)
     @CarriesOut(view = "Overview", value = "SEE_CLUSTER")
-    void overviewIsPushedWhatHappens() {
+    void overviewUpdatesByServerPush() {
         browser.go("/");
 
         browser.seeText("#group-count", "1/1");
@@ -316,19 +318,19 @@ final class MessagingConsoleTest {
     @Test
     @Order(6)
     @CarriesOut(view = "Charts", value = "SEE_CLUSTER")
-    void chartsShowWhatIsSentAndGoOnByThemselves() {
+    void chartsShowTrafficAndUpdateAutomatically() {
         browser.go("/charts");
         try (RocketClient client = ClientVersion.V5_5_0.connect(node.nameServer());
                 Producer producer = client.producer("console-test")) {
             browser.until(
-                    "what is sent",
+                    "traffic in the charts",
                     () -> {
                         producer.send(Outgoing.of(TOPIC, "charted"));
                         return highest("MESSAGES_IN") > 0 && highest("LATENCY") > 0;
                     });
         }
         double seen = chart("MESSAGES_IN", "times[1]");
-        browser.until("what is new", () -> chart("MESSAGES_IN", "times[1]") > seen);
+        browser.until("a newer data point", () -> chart("MESSAGES_IN", "times[1]") > seen);
         browser.picture("charts");
     }
 
@@ -336,10 +338,13 @@ final class MessagingConsoleTest {
         return chart(measure, "plot.data[1].reduce((a, b) => Math.max(a, b))");
     }
 
-    /** A number that a chart knows. */
-    private double chart(String measure, String what) {
+    /**
+     * Evaluates a JavaScript expression on a chart element and returns the number, or 0 if there is
+     * none.
+     */
+    private double chart(String measure, String expression) {
         String chart = "document.querySelector('#chart-" + measure + " waystation-chart').";
-        Object number = browser.script("return " + chart + what);
+        Object number = browser.script("return " + chart + expression);
         return number instanceof Number known ? known.doubleValue() : 0;
     }
 
@@ -353,7 +358,7 @@ final class MessagingConsoleTest {
         browser.click("#create-backup");
         browser.type("#backup-folder", "not/absolute");
         browser.click("#submit");
-        browser.seeTold("must be an absolute path");
+        browser.seeNotification("must be an absolute path");
         Path backup = folder.resolve("night");
         browser.type("#backup-folder", backup.toString());
         browser.click("#submit");
@@ -373,7 +378,7 @@ final class MessagingConsoleTest {
     }
 
     private boolean isChecked() {
-        for (JsonNode run : node.ask("backup", "list")) {
+        for (JsonNode run : node.query("backup", "list")) {
             if (run.path("kind").asText().equals("CHECK")
                     && run.path("state").asText().equals("DONE")) {
                 return run.path("messages").asLong() > 0;
@@ -393,7 +398,7 @@ final class MessagingConsoleTest {
         browser.seeText("#preview", "with all messages that came after the backup");
         browser.picture("restore");
         browser.click("#submit");
-        browser.seeTold("Type " + node.brokerGroup() + " to confirm it");
+        browser.seeNotification("Type " + node.brokerGroup() + " to confirm it");
         browser.type("#confirmation", node.brokerGroup());
         browser.click("#submit");
         browser.seeText("#backups", "restore");
@@ -419,6 +424,6 @@ final class MessagingConsoleTest {
         browser.click("#delete-group");
         browser.click("#confirm");
         browser.seeTextGone("#groups", CREATED);
-        assertFalse(node.ask("group", "list").findValuesAsText("group").contains(CREATED));
+        assertFalse(node.query("group", "list").findValuesAsText("group").contains(CREATED));
     }
 }

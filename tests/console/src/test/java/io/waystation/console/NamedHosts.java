@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Nodes with default ports, each in a network namespace with a host name. Only their consoles are
- * opened to the browser. The JVM must be alone in its own namespace and have {@code
+ * Nodes with default ports, each in its own network namespace with a host name. Only their consoles
+ * are exposed to the browser. The JVM must run in a separate network namespace and have {@code
  * jdk.net.hosts.file} set.
  */
 final class NamedHosts implements AutoCloseable {

@@ -132,7 +132,7 @@ final class OperatorTasksTest {
         assertEquals(2_000, client.admin().topicCount(REFUNDS).messages());
 
         browser.click("#resend-all");
-        browser.seeTold("already been resent");
+        browser.seeNotification("already been resent");
         assertEquals(200, api.call("POST", route + "/resend", "{}"));
         assertEquals(2_000, client.admin().topicCount(REFUNDS).messages());
         assertEquals(200, api.call("POST", "/messages/refunds/search", "{}"));
@@ -160,9 +160,9 @@ final class OperatorTasksTest {
     @Test
     @Order(5)
     void readsAFailoverFromTheOverview() {
-        cluster.nodes().awaitInSync(ConsoleCluster.LIMIT);
+        cluster.nodes().awaitInSync(ConsoleCluster.TIMEOUT);
         if (!cluster.master().equals("n3")) {
-            cluster.nodes().handOver("g1", "n3", ConsoleCluster.LIMIT);
+            cluster.nodes().handOver("g1", "n3", ConsoleCluster.TIMEOUT);
         }
         browser.go("/");
         browser.seeText("#chip-g1-n3", "master");
@@ -180,7 +180,7 @@ final class OperatorTasksTest {
         browser.see("#alarm-indicator.status-error");
         browser.picture("manual-failover");
 
-        cluster.nodes().start(List.of("n3"), ConsoleCluster.LIMIT);
+        cluster.nodes().start(List.of("n3"), ConsoleCluster.TIMEOUT);
         browser.seeText("#node-count", "3/3");
         browser.seeTextGone("#cluster", "out of sync");
     }

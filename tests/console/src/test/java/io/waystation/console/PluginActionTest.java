@@ -34,7 +34,7 @@ final class PluginActionTest {
             browser.click("#confirm");
             browser.seeText("#panels", "new disk");
             assertEquals("new disk", Files.readString(node.home().resolve("plugins/hold")));
-            Records.check(test, List.of(node.home()));
+            AuditRecords.check(test, List.of(node.home()));
         }
     }
 }

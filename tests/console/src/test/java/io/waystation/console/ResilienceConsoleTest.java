@@ -27,17 +27,17 @@ final class ResilienceConsoleTest {
             browser.seeText("#preview", "the third can be a witness");
             browser.picture("repair");
             browser.click("#submit");
-            browser.seeTold("Cluster repaired.");
-            assertTrue(cluster.ask("cluster", "repair", "--dry-run").path("steps").isEmpty());
+            browser.seeNotification("Cluster repaired.");
+            assertTrue(cluster.query("cluster", "repair", "--dry-run").path("steps").isEmpty());
 
-            cluster.ask("cluster", "upgrade", "--dry-run");
+            cluster.query("cluster", "upgrade", "--dry-run");
             browser.go("/upgrade");
             browser.click("#start-upgrade");
             browser.seeText("#preview", "n2, n3, n1");
             browser.click("#submit");
             browser.seeText("#upgrade-status", "Restarting node n2");
             browser.picture("upgrade");
-            Records.check(test, cluster.homes());
+            AuditRecords.check(test, cluster.homes());
         }
     }
 }

@@ -36,7 +36,8 @@ final class RetentionConsoleTest {
             value = {"RELEASE_SPACE", "RESUME_RETENTION"})
     void alarmsOfferToResumeRetentionAndToReleaseSpace(TestInfo test) throws Exception {
         Browser.assumeInstalled();
-        // Any disk is near this limit, and these few messages cannot bring it back below.
+        // Any real disk exceeds a limit of 1 %, and deleting the test's few messages cannot bring
+        // it below that.
         try (ConsoleNode node =
                         ConsoleNode.start(
                                 "broker.retention.diskPercent=1",
@@ -54,7 +55,7 @@ final class RetentionConsoleTest {
             assertApiRejectsUnclearRequests(node);
 
             assertTrue(
-                    node.ask("retention", "resume", group, "--dry-run")
+                    node.query("retention", "resume", group, "--dry-run")
                                     .findValue("pauseLeftMs")
                                     .asLong()
                             > 0);
@@ -63,12 +64,12 @@ final class RetentionConsoleTest {
             browser.seeGone("#resume-retention");
             assertEquals(
                     0,
-                    node.ask("retention", "resume", group, "--yes")
+                    node.query("retention", "resume", group, "--yes")
                             .findValue("pauseLeftMs")
                             .asLong());
 
             long unread =
-                    node.ask("retention", "release", group, "--dry-run")
+                    node.query("retention", "release", group, "--dry-run")
                             .findValue("releaseUnread")
                             .asLong();
             browser.click("#release-space");
@@ -76,13 +77,13 @@ final class RetentionConsoleTest {
             browser.seeText("#alarms", "deleted " + unread + " unread messages");
             assertEquals(
                     unread,
-                    node.ask("retention", "show", group).findValue("unreadDeleted").asLong());
+                    node.query("retention", "show", group).findValue("unreadDeleted").asLong());
             assertEquals(
                     unread,
-                    node.ask("retention", "release", group, "--yes")
+                    node.query("retention", "release", group, "--yes")
                             .findValue("unreadDeleted")
                             .asLong());
-            Records.check(test, List.of(node.home()));
+            AuditRecords.check(test, List.of(node.home()));
         }
     }
 

@@ -49,16 +49,17 @@ final class ShopTraffic implements AutoCloseable {
     void fill(String topic, int count) {
         client.admin().putTopic(new TopicConfig(topic, 2, 2, 6, false));
         Awaitility.await()
-                .atMost(ConsoleCluster.LIMIT)
+                .atMost(ConsoleCluster.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> client.puller("shop").queues(topic).size() == 4);
-        // A resend after a timeout would be stored twice, so one attempt gets all the time.
-        int timeoutMs = (int) ConsoleCluster.LIMIT.toMillis();
-        ProducerOptions patient =
+        // A resend after a timeout could be stored twice, so a single attempt may use the whole
+        // timeout.
+        int timeoutMs = (int) ConsoleCluster.TIMEOUT.toMillis();
+        ProducerOptions singleAttempt =
                 ProducerOptions.group("shop-history")
                         .timeoutMs(timeoutMs)
                         .attemptTimeoutMs(timeoutMs);
-        try (Producer filler = client.producer(patient)) {
+        try (Producer filler = client.producer(singleAttempt)) {
             send(filler, topic, 0, count - 1);
             long sentMs = System.currentTimeMillis();
             Awaitility.await().until(() -> System.currentTimeMillis() > sentMs);

@@ -40,7 +40,7 @@ final class SitesTest {
                 run(browser, "b → a", "#failover", "Failover complete");
                 sites.await("a1", "a", "disconnected");
             }
-            Records.check(test, List.of(home));
+            AuditRecords.check(test, List.of(home));
         }
     }
 
@@ -72,7 +72,7 @@ final class SitesTest {
             join(browser, token.substring(0, 40));
             browser.seeText("#pair-token", "not a complete pairing token");
             join(browser, token);
-            browser.seeTold("Configured as site west");
+            browser.seeNotification("Configured as site west");
             west.restart(() -> {});
             east.restart(() -> {});
             assertTrue(
@@ -88,9 +88,9 @@ final class SitesTest {
             browser.clickCell("#links", east.brokerGroup());
             browser.click("#switchover");
             browser.click("#confirm");
-            browser.seeTold("Switchover complete");
+            browser.seeNotification("Switchover complete");
             browser.seeText("#links", "west → east");
-            Records.check(test, List.of(east.home()));
+            AuditRecords.check(test, List.of(east.home()));
         }
     }
 
@@ -107,6 +107,6 @@ final class SitesTest {
         browser.clickCell("#links", "g1");
         browser.click(button);
         browser.click("#confirm");
-        browser.seeTold(result);
+        browser.seeNotification(result);
     }
 }

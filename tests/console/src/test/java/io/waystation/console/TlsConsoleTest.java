@@ -46,7 +46,8 @@ final class TlsConsoleTest {
     private static void acceptProposal(Browser browser, ConsoleNode node) {
         browser.go("/guide");
         browser.click("#next");
-        // Still this machine, but in a spelling that the wizard takes for another host.
+        // This is the local host, but the wizard treats the upper-case spelling as a remote
+        // address.
         browser.type("#node-address", "LOCALHOST");
         browser.click("#next");
         browser.seeText("#step", "Step 3 of 4");

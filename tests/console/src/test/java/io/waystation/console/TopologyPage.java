@@ -21,9 +21,10 @@ record TopologyPage(Browser browser) {
     void submit(String preview, String result) {
         browser.seeText("#preview", preview);
         browser.click("#submit");
-        browser.until("a result", () -> !browser.told().isEmpty());
-        if (!browser.told().contains(result)) {
-            throw new AssertionError("Expected '" + result + "', but got: " + browser.told());
+        browser.until("a result", () -> !browser.notifications().isEmpty());
+        if (!browser.notifications().contains(result)) {
+            throw new AssertionError(
+                    "Expected '" + result + "', but got: " + browser.notifications());
         }
     }
 }

@@ -20,7 +20,8 @@ final class UpgradeConsoleTest {
         Browser.assumeInstalled();
         try (ConsoleNode node = ConsoleNode.start();
                 Browser browser = Browser.open(node.url(), "en-US")) {
-            // A home of the first release has data, but not this file.
+            // Deleting this file simulates a home directory of the first release, which has data
+            // but no cluster.properties.
             node.restart(
                     () ->
                             assertTrue(
@@ -28,15 +29,15 @@ final class UpgradeConsoleTest {
                                             .resolve("data/cluster.properties")
                                             .toFile()
                                             .delete()));
-            assertEquals(1, node.ask("cluster", "status").path("featureLevel").asInt());
+            assertEquals(1, node.query("cluster", "status").path("featureLevel").asInt());
             ConsoleNode.setUp(browser, node.home());
             browser.go("/upgrade");
             browser.click("#finalize-upgrade");
             browser.seeText("#preview", "no node can return");
             browser.click("#submit");
-            browser.seeTold("Upgrade finalized.");
-            assertEquals(3, node.ask("cluster", "status").path("featureLevel").asInt());
-            Records.check(test, List.of(node.home()));
+            browser.seeNotification("Upgrade finalized.");
+            assertEquals(3, node.query("cluster", "status").path("featureLevel").asInt());
+            AuditRecords.check(test, List.of(node.home()));
         }
     }
 }

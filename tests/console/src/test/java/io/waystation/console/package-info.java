@@ -1,4 +1,6 @@
-/** The console as somebody uses it: a real browser, a real node, unmodified RocketMQ clients. */
+/**
+ * End-to-end tests of the console with a real browser, real nodes and unmodified RocketMQ clients.
+ */
 @NullMarked
 package io.waystation.console;
 

@@ -3,17 +3,17 @@ package io.waystation.system.drill;
 import io.waystation.system.client.QueueRef;
 
 /**
- * A message that the server has answered for.
+ * A message that the server has acknowledged.
  *
- * @param producer who sent it
- * @param sequence its number among those of its producer
- * @param queue where the answer said that it is
- * @param offset the offset in the answer
+ * @param producer the name of the producer
+ * @param sequence the message's sequence number within its producer
+ * @param queue the queue in the acknowledgement
+ * @param offset the queue offset in the acknowledgement
  */
 public record Acknowledged(
         String producer, long sequence, String msgId, QueueRef queue, long offset) {
 
-    /** Names the message in its keys and its body. */
+    /** Returns the unique key, which the message carries in its keys and its body. */
     public String key() {
         return Payload.key(producer, sequence);
     }

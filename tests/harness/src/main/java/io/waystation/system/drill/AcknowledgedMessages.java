@@ -57,7 +57,7 @@ public final class AcknowledgedMessages implements AutoCloseable {
                 groupByBody.put(body, producer.send(Message.of(topic, body)).queue().brokerName());
             }
         } catch (WaystationException unacknowledged) {
-            // It may or may not be stored.
+            // An unacknowledged message may or may not be stored, so it is not checked.
         }
     }
 

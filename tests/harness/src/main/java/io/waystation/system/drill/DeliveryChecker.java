@@ -14,10 +14,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Compares what was acknowledged with what was read back, for messages that were each sent once: an
- * acknowledged one is there, where its answer said, once; one that was not answered is there once
- * or not at all; nothing else is there; queues have no holes; what one producer sent one after the
- * other is in that order in each queue.
+ * Compares acknowledged messages with those read back, assuming that each was sent once. Not
+ * thread-safe. It checks that:
+ *
+ * <ul>
+ *   <li>an acknowledged message is stored exactly once, at the acknowledged queue and offset;
+ *   <li>an unacknowledged message is stored at most once, and nothing else is stored;
+ *   <li>queues have no offset gaps;
+ *   <li>each queue keeps the send order of a synchronous producer.
+ * </ul>
  */
 public final class DeliveryChecker {
     private final Set<String> sent;
@@ -26,8 +31,10 @@ public final class DeliveryChecker {
     private final List<String> violations = new ArrayList<>();
 
     /**
-     * @param sent keys of all messages, answered or not
-     * @param ordered producers that waited for each answer before they sent the next message
+     * Creates a checker for one run.
+     *
+     * @param sent the keys of all sent messages, acknowledged or not
+     * @param ordered the producers that waited for each response before they sent the next message
      */
     public DeliveryChecker(Set<String> sent, List<Acknowledged> acknowledged, Set<String> ordered) {
         this.sent = sent;
@@ -35,7 +42,7 @@ public final class DeliveryChecker {
         this.ordered = ordered;
     }
 
-    /** What is wrong, a sentence each; empty when all is well. */
+    /** Returns a description of each violation, or an empty list. */
     public List<String> check(List<Stored> stored) {
         violations.clear();
         checkAcknowledged(stored);
@@ -50,9 +57,9 @@ public final class DeliveryChecker {
     private void checkAcknowledged(List<Stored> stored) {
         Map<String, Stored> byKey = new HashMap<>();
         stored.forEach(message -> byKey.putIfAbsent(message.key(), message));
-        Set<String> places = new HashSet<>();
+        Set<String> locations = new HashSet<>();
         for (Acknowledged message : acknowledged) {
-            if (!places.add(message.queue() + "@" + message.offset())) {
+            if (!locations.add(message.queue() + "@" + message.offset())) {
                 violations.add("place acknowledged twice: " + message);
             }
             Stored found = byKey.get(message.key());
@@ -91,7 +98,10 @@ public final class DeliveryChecker {
         }
     }
 
-    /** Only what was acknowledged: a send that was given up may have arrived late. */
+    /**
+     * Checks the order of acknowledged messages only, because a send that timed out may be stored
+     * late.
+     */
     private void checkOrder(List<Stored> stored) {
         Map<String, Acknowledged> byKey = new HashMap<>();
         acknowledged.stream()

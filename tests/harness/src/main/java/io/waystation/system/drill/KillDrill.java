@@ -29,24 +29,32 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * Producers and a consumer on a server that is killed at seeded moments and started again, or to
- * which something else happens; at last it is checked what was acknowledged, what the group
- * consumed, how its offsets moved.
+ * Runs producers and a consumer against a server that is killed at seeded moments and restarted, or
+ * that suffers another fault. Then checks the acknowledged messages, the consumed messages and the
+ * committed offsets. Not thread-safe.
  */
 public final class KillDrill {
-    /** How often the consumer's client sends its offsets; also how far they may go back. */
+    /**
+     * The consumer's offset commit interval, which is also the most progress that a committed
+     * offset may lose.
+     */
     public static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int ACKNOWLEDGED_MIN = 100;
     private static final int ACKNOWLEDGED_MAX = 4000;
     private static final int PULL_MAX = 32;
     private static final int TOPIC_NOT_EXIST = 17;
 
-    /** Half the commit interval: a sent offset may still be on its way when the server dies. */
+    /**
+     * The tolerance added to the commit interval, because a commit may be in flight when the server
+     * is killed.
+     */
     private static final Duration CHECK_SLACK = Duration.ofMillis(500);
 
-    /** Not long: what was under way when the server died has no answer. */
+    /**
+     * The default send timeout. It is short because requests in flight at a kill get no response.
+     */
     private static final int SEND_TIMEOUT_MS = 5_000;
 
     private final MessageServer server;
@@ -60,21 +68,21 @@ public final class KillDrill {
     private final UpGate gate = new UpGate();
     private final Set<String> consumed = ConcurrentHashMap.newKeySet();
 
-    /** What a drill has found. */
+    /** The violations and the message counts of a drill. */
     public record Report(
             List<String> violations, long sent, long acknowledged, long stored, int samples) {}
 
     /**
-     * @param server running; it is left running
-     * @param whileDown done after each end; harm done here must be found by the checks
+     * Creates a drill with the default send timeout.
+     *
+     * @param server a running server, which the drill leaves running
+     * @param whileDown runs after each kill or stop; the checks must detect any damage that it does
      */
     public KillDrill(MessageServer server, long seed, Runnable whileDown) {
         this(server, seed, whileDown, SEND_TIMEOUT_MS);
     }
 
-    /**
-     * @param sendTimeoutMs how long a producer waits for an answer
-     */
+    /** Creates a drill whose producers wait {@code sendTimeoutMs} for each response. */
     public KillDrill(MessageServer server, long seed, Runnable whileDown, int sendTimeoutMs) {
         this.server = server;
         this.whileDown = whileDown;
@@ -84,7 +92,10 @@ public final class KillDrill {
         this.group = "G-drill-" + seed;
     }
 
-    /** Runs the load over so many kills and checks what is left. */
+    /**
+     * Runs the load, kills and restarts the server the given number of times, and checks the
+     * result.
+     */
     public Report run(int kills) {
         return during(
                 () -> {
@@ -95,17 +106,17 @@ public final class KillDrill {
                 });
     }
 
-    /** Runs the load while something happens to the server, and checks what is left. */
-    public Report during(Runnable trouble) {
+    /** Runs the load while the given action injects faults, and checks the result. */
+    public Report during(Runnable faults) {
         List<RocketClient> clients =
                 List.of(ClientVersion.values()).stream()
                         .map(version -> version.connect(server.nameServer()))
                         .toList();
         try {
             Load load = start(clients);
-            trouble.run();
+            faults.run();
             awaitAcknowledged(ACKNOWLEDGED_MIN);
-            load.end();
+            load.stop();
             return check(load);
         } finally {
             gate.end();
@@ -114,11 +125,12 @@ public final class KillDrill {
     }
 
     /**
-     * Begins the load when the group has committed, or its trouble may be over before anything is
-     * seen of the group; and all at once, or a small disk is full before the trouble begins.
+     * Starts the consumer, and then the producers. The producers wait for the group's first commit;
+     * otherwise the faults could end before an offset is sampled. They start together; otherwise a
+     * small disk could fill up before the faults begin.
      */
     private Load start(List<RocketClient> clients) {
-        List<QueueRef> queues = makeTopic(clients.getFirst());
+        List<QueueRef> queues = createTopic(clients.getFirst());
         clients.getLast()
                 .pushConsumer(
                         PushOptions.of(group, topic)
@@ -130,7 +142,7 @@ public final class KillDrill {
         Thread.ofPlatform()
                 .daemon()
                 .start(new OffsetSampler(server.brokerAddress(), group, queues, gate, timeline));
-        Awaitility.await("the group commits").atMost(PATIENCE).until(() -> timeline.size() > 0);
+        Awaitility.await("the group commits").atMost(TIMEOUT).until(() -> timeline.size() > 0);
         Load load = new Load(topic, ledger, gate);
         List<Runnable> begin = new ArrayList<>();
         for (int i = 0; i < clients.size(); i++) {
@@ -148,12 +160,15 @@ public final class KillDrill {
         return load;
     }
 
-    /** Sends until a message is taken, none of them twice. */
-    private List<QueueRef> makeTopic(RocketClient client) {
+    /**
+     * Creates the topic by sending distinct messages until one is acknowledged, and returns its
+     * queues.
+     */
+    private List<QueueRef> createTopic(RocketClient client) {
         Producer first = client.producer(ProducerOptions.of("P-drill").retries(0));
         AtomicInteger sequence = new AtomicInteger();
         return Awaitility.await("a first message")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(ClientFailure.class)
                 .until(
                         () -> {
@@ -165,12 +180,12 @@ public final class KillDrill {
                         queues -> !queues.isEmpty());
     }
 
-    /** SIGKILL under load, and up again. */
+    /** Kills the server with SIGKILL and restarts it while the load runs. */
     public void killAndRestart() {
         restartAfter(server::kill);
     }
 
-    /** SIGTERM under load, and up again. */
+    /** Stops the server with SIGTERM and restarts it while the load runs. */
     public void stopAndRestart() {
         restartAfter(server::stop);
     }
@@ -185,28 +200,34 @@ public final class KillDrill {
         gate.set(true);
     }
 
-    /** Waits until so many more messages are acknowledged. */
+    /** Waits until the given number of additional messages is acknowledged. */
     public void awaitAcknowledged(int more) {
         long target = ledger.acknowledgedCount() + more;
-        Awaitility.await("load goes on")
-                .atMost(PATIENCE)
+        Awaitility.await("more acknowledgements")
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(1))
                 .until(() -> ledger.acknowledgedCount() >= target);
     }
 
-    /** Waits until the group has got what is acknowledged now, as long as it gets any of it. */
+    /**
+     * Waits until the group has consumed all messages acknowledged so far. Times out only if it
+     * stops making progress.
+     */
     public void awaitConsumed() {
         Set<String> missing = new HashSet<>();
         ledger.acknowledged().forEach(message -> missing.add(message.key()));
         missing.removeAll(consumed);
         while (!missing.isEmpty()) {
-            Awaitility.await("the group goes on")
-                    .atMost(PATIENCE)
+            Awaitility.await("the group makes progress")
+                    .atMost(TIMEOUT)
                     .until(() -> missing.removeIf(consumed::contains));
         }
     }
 
-    /** What the group has not got, after it had the time for it. */
+    /**
+     * Waits for the consumer to catch up, and returns a violation for each acknowledged message
+     * that it did not receive.
+     */
     private List<String> neverConsumed() {
         try {
             awaitConsumed();
@@ -227,7 +248,7 @@ public final class KillDrill {
                         new DeliveryChecker(ledger.sent(), ledger.acknowledged(), load.ordered())
                                 .check(stored));
         if (violations.isEmpty()) {
-            // Nobody need wait for what is not there.
+            // Waiting for the consumer is pointless if messages are already known to be lost.
             violations.addAll(neverConsumed());
         }
         violations.addAll(timeline.check(COMMIT_INTERVAL.plus(CHECK_SLACK)));
@@ -239,28 +260,31 @@ public final class KillDrill {
                 timeline.size());
     }
 
-    /** The first failure of a send for each code that there was. */
+    /** Returns the first send failure for each error code. */
     public Map<Integer, String> failures() {
         return ledger.failures();
     }
 
-    /** All messages of the topic, read apart from the group. */
+    /** Reads all messages of the topic, without affecting the drill's consumer group. */
     public List<Stored> readAll() {
         try (RocketClient client = ClientVersion.V5_5_0.connect(server.nameServer())) {
             return readAll(client, topic).stream().map(Stored::of).toList();
         }
     }
 
-    /** All messages of a topic, read apart from any group; none if there is no such topic. */
+    /**
+     * Reads all messages of a topic with a separate pull consumer. Returns an empty list if the
+     * topic does not exist.
+     */
     static List<Received> readAll(RocketClient client, String topic) {
         List<Received> all = new ArrayList<>();
         try (PullConsumer consumer = client.pullConsumer("G-reader")) {
-            for (QueueRef queue : insist(() -> queues(consumer, topic))) {
-                long end = insist(() -> consumer.maxOffset(queue));
-                long at = insist(() -> consumer.minOffset(queue));
+            for (QueueRef queue : retryRead(() -> queues(consumer, topic))) {
+                long end = retryRead(() -> consumer.maxOffset(queue));
+                long at = retryRead(() -> consumer.minOffset(queue));
                 while (at < end) {
                     long from = at;
-                    Pulled pulled = insist(() -> consumer.pull(queue, "*", from, PULL_MAX));
+                    Pulled pulled = retryRead(() -> consumer.pull(queue, "*", from, PULL_MAX));
                     all.addAll(pulled.messages());
                     at = pulled.nextOffset();
                 }
@@ -280,17 +304,20 @@ public final class KillDrill {
         }
     }
 
-    /** Asks again where a busy machine gave no answer in time. */
-    private static <T> T insist(Supplier<T> question) {
+    /**
+     * Retries a read until it succeeds or the timeout expires, because the server may still be
+     * recovering from a fault.
+     */
+    private static <T> T retryRead(Supplier<T> read) {
         long startNs = System.nanoTime();
         while (true) {
             try {
-                return question.get();
-            } catch (ClientFailure noAnswer) {
-                if (System.nanoTime() - startNs > PATIENCE.toNanos()) {
-                    throw noAnswer;
+                return read.get();
+            } catch (ClientFailure failure) {
+                if (System.nanoTime() - startNs > TIMEOUT.toNanos()) {
+                    throw failure;
                 }
-                UpGate.pace();
+                UpGate.backOff();
             }
         }
     }

@@ -11,14 +11,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the producers sent and what they were answered. Thread-safe. */
+/**
+ * Records the messages that producers sent, and their acknowledgements and failures. Thread-safe.
+ */
 public final class Ledger {
     private final Set<String> sent = ConcurrentHashMap.newKeySet();
     private final Queue<Acknowledged> acknowledged = new ConcurrentLinkedQueue<>();
     private final ConcurrentMap<Integer, String> failures = new ConcurrentHashMap<>();
     private final AtomicLong acknowledgedCount = new AtomicLong();
 
-    /** To be called before the message leaves. */
+    /** Records a message's key. Must be called before the message is sent. */
     public void sending(String key) {
         sent.add(key);
     }
@@ -32,12 +34,12 @@ public final class Ledger {
         failures.putIfAbsent(failure.code(), failure.toString());
     }
 
-    /** The first failure of a send for each {@link ClientFailure#code}. */
+    /** Returns the first send failure for each {@link ClientFailure#code}. */
     public Map<Integer, String> failures() {
         return Map.copyOf(failures);
     }
 
-    /** Keys of all messages that were sent, answered or not. */
+    /** Returns the keys of all sent messages, acknowledged or not. */
     public Set<String> sent() {
         return Set.copyOf(sent);
     }

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 /**
- * Producers that send without a pause while the server is up, each message once, and write down
- * what they are answered.
+ * Producers that send continuously while the server is up, never resend a message, and record each
+ * result in a {@link Ledger}.
  */
 final class Load {
     private static final int IN_FLIGHT_MAX = 64;
@@ -38,7 +38,7 @@ final class Load {
         this.gate = gate;
     }
 
-    /** One message after the other, each after the answer to the last. */
+    /** Starts a producer that sends single messages synchronously. */
     void sendOneByOne(String name, Producer producer) {
         ordered.add(name);
         run(
@@ -49,13 +49,13 @@ final class Load {
                             record(name, i, producer.send(message));
                         } catch (ClientFailure unknown) {
                             noteFailure(unknown);
-                            UpGate.pace();
+                            UpGate.backOff();
                         }
                     }
                 });
     }
 
-    /** Batches, each after the answer to the last. */
+    /** Starts a producer that sends batches synchronously. */
     void sendBatches(String name, Producer producer) {
         ordered.add(name);
         run(
@@ -70,13 +70,13 @@ final class Load {
                             recordBatch(name, from, producer.sendBatch(batch));
                         } catch (ClientFailure unknown) {
                             noteFailure(unknown);
-                            UpGate.pace();
+                            UpGate.backOff();
                         }
                     }
                 });
     }
 
-    /** Many messages in flight at a time. */
+    /** Starts a producer that keeps many messages in flight. */
     void sendAsynchronously(String name, Producer producer) {
         run(
                 () -> {
@@ -86,7 +86,7 @@ final class Load {
                         long sequence = i;
                         inFlight.acquireUninterruptibly();
                         if (hasFailed.getAndSet(false)) {
-                            UpGate.pace();
+                            UpGate.backOff();
                         }
                         try {
                             var unused =
@@ -104,20 +104,20 @@ final class Load {
                         } catch (ClientFailure unknown) {
                             noteFailure(unknown);
                             inFlight.release();
-                            UpGate.pace();
+                            UpGate.backOff();
                         }
                     }
                     inFlight.acquireUninterruptibly(IN_FLIGHT_MAX);
                 });
     }
 
-    /** Producers whose messages have an order. */
+    /** Returns the names of the synchronous producers, whose messages must be stored in order. */
     Set<String> ordered() {
         return Set.copyOf(ordered);
     }
 
-    /** Ends the load and waits for the last answers. */
-    void end() {
+    /** Stops the producers and waits for their outstanding responses. */
+    void stop() {
         gate.end();
         try {
             for (Future<?> producer : running) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Reads a group's committed offsets again and again, without being a member of the group. */
+/** Polls a consumer group's committed offsets without joining the group. */
 final class OffsetSampler implements Runnable {
     private static final int QUERY_CONSUMER_OFFSET = 14;
 
@@ -38,17 +38,17 @@ final class OffsetSampler implements Runnable {
             try (RawConnection connection = RawConnection.open(brokerAddress)) {
                 while (gate.awaitUp()) {
                     queues.forEach(queue -> sample(connection, queue));
-                    UpGate.pace();
+                    UpGate.backOff();
                 }
             } catch (UncheckedIOException serverKilled) {
-                UpGate.pace();
+                UpGate.backOff();
             }
         }
     }
 
     private void sample(RawConnection connection, QueueRef queue) {
         long fromNs = System.nanoTime();
-        Answer answer =
+        Answer response =
                 connection.call(
                         QUERY_CONSUMER_OFFSET,
                         Map.of(
@@ -61,8 +61,8 @@ final class OffsetSampler implements Runnable {
                                 "setZeroIfNotFound",
                                 "false"),
                         "");
-        if (answer.code() == 0) {
-            String offset = Objects.requireNonNull(answer.fields().get("offset"));
+        if (response.code() == 0) {
+            String offset = Objects.requireNonNull(response.fields().get("offset"));
             timeline.sample(queue, fromNs, System.nanoTime(), Long.parseLong(offset));
         }
     }

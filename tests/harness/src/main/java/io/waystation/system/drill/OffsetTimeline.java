@@ -13,30 +13,34 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A group's committed offsets as they were read while servers were killed. They may go back by what
- * was committed within the client's commit interval, and never further: a kill can take that, and
- * without one a client's timer and its pulls, which commit too, can overtake each other.
- * Thread-safe.
+ * Samples of a consumer group's committed offsets, and the times of server kills. Thread-safe.
+ *
+ * <p>An offset may lose the progress of the last commit interval, but no more. A kill can lose
+ * those commits. Even without a kill, the client's periodic commits and the commits in its pull
+ * requests can arrive out of order.
  */
 public final class OffsetTimeline {
     private final List<Sample> samples = new ArrayList<>();
     private final List<Kill> kills = new ArrayList<>();
 
-    /** An offset that the server gave at some moment between these. */
+    /** An offset that the server reported at some time between {@code fromNs} and {@code toNs}. */
     private record Sample(QueueRef queue, long fromNs, long toNs, long offset) {}
 
-    /** The server died at some moment between these. */
+    /** A server kill at some time between {@code fromNs} and {@code toNs}. */
     private record Kill(long fromNs, long toNs) {}
 
     /**
-     * The server gave this offset between these times: only what is certainly older than the
-     * interval counts as such, however long an answer takes.
+     * Records an offset with the times of its request and response. The response time determines
+     * the sample's age, so a slow response cannot cause a false violation.
      */
     public synchronized void sample(QueueRef queue, long fromNs, long toNs, long offset) {
         samples.add(new Sample(queue, fromNs, toNs, offset));
     }
 
-    /** The server was killed between these times; to be called in their order. */
+    /**
+     * Records a kill that happened between the two times. Kills must be recorded in chronological
+     * order.
+     */
     public synchronized void killed(long fromNs, long toNs) {
         kills.add(new Kill(fromNs, toNs));
     }
@@ -45,7 +49,7 @@ public final class OffsetTimeline {
         return samples.size();
     }
 
-    /** Offsets that went back too far, a sentence each. */
+    /** Returns a violation for each queue whose offset moved back too far. */
     public synchronized List<String> check(Duration commitInterval) {
         Map<QueueRef, List<Sample>> queues =
                 samples.stream()
@@ -59,15 +63,16 @@ public final class OffsetTimeline {
     }
 
     private void checkQueue(List<Sample> queue, long intervalNs, List<String> violations) {
-        Deque<Kill> toCome = new ArrayDeque<>(kills);
+        Deque<Kill> pendingKills = new ArrayDeque<>(kills);
         Deque<Sample> recent = new ArrayDeque<>();
         long safe = -1;
         for (Sample now : queue) {
-            while (!toCome.isEmpty() && toCome.getFirst().toNs() <= now.fromNs()) {
+            while (!pendingKills.isEmpty() && pendingKills.getFirst().toNs() <= now.fromNs()) {
                 safe =
                         Math.max(
                                 safe,
-                                takeOlder(recent, toCome.removeFirst().fromNs() - intervalNs));
+                                takeOlder(
+                                        recent, pendingKills.removeFirst().fromNs() - intervalNs));
                 recent.clear();
             }
             safe = Math.max(safe, takeOlder(recent, now.fromNs() - intervalNs));
@@ -79,7 +84,10 @@ public final class OffsetTimeline {
         }
     }
 
-    /** Removes what nothing can take back any more and returns the highest offset of it. */
+    /**
+     * Removes the samples that ended before the given time, which can no longer be rolled back, and
+     * returns their highest offset or -1.
+     */
     private static long takeOlder(Deque<Sample> recent, long beforeNs) {
         long highest = -1;
         while (!recent.isEmpty() && recent.getFirst().toNs() < beforeNs) {

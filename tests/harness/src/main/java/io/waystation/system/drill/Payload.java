@@ -3,7 +3,7 @@ package io.waystation.system.drill;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
-/** Messages whose content follows from their key, so that any change of it is seen. */
+/** Derives message bodies from their keys, so that a corrupted body can be detected. */
 final class Payload {
     private static final int CHARACTERS_MIN = 50;
     private static final int CHARACTERS_MAX = 2000;
@@ -16,7 +16,9 @@ final class Payload {
         return producer + "-" + sequence;
     }
 
-    /** The body that belongs to a key: the key and seeded letters, of a seeded length. */
+    /**
+     * Returns the body for a key: the key, followed by pseudo-random letters that the key seeds.
+     */
     static String body(String key) {
         RandomGenerator random = RANDOM.create(key.hashCode());
         StringBuilder body = new StringBuilder(key).append(' ');

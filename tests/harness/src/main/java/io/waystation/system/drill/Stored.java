@@ -6,7 +6,10 @@ import io.waystation.system.client.Received;
 /** A message that was read back. */
 public record Stored(String key, String msgId, QueueRef queue, long offset, boolean bodyIntact) {
 
-    /** What the checker needs of a message. */
+    /**
+     * Extracts the fields that {@link DeliveryChecker} needs from a received message, and verifies
+     * its body.
+     */
     public static Stored of(Received message) {
         boolean intact = message.body().equals(Payload.body(message.keys()));
         return new Stored(

@@ -26,39 +26,41 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Three node processes with one broker group, and an operator who gives them commands. */
+/**
+ * A test cluster of up to three node processes, operated through the command line. Not thread-safe.
+ */
 public final class ThreeNodes implements AutoCloseable {
     public static final List<String> NAMES = List.of("n1", "n2", "n3");
     public static final String GROUP = "g1";
     public static final Duration LIMIT = Duration.ofMinutes(6);
     public static final ObjectMapper JSON = new ObjectMapper();
 
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final Path PROGRAM = Locations.installation().resolve("bin/waystation");
 
-    private final Path folder = ServerKind.WAYSTATION.emptyFolder();
+    private final Path directory = ServerKind.WAYSTATION.emptyFolder();
     private LocalCluster cluster;
 
-    /** Not started. */
+    /** Prepares a cluster with one broker group, without starting it. */
     public ThreeNodes(String strategy, Map<String, String> settings) {
         this(1, strategy, settings);
     }
 
-    /** Not started; the groups are g1, g2 and so on. */
+    /** Prepares a cluster with the broker groups g1, g2 and so on, without starting it. */
     public ThreeNodes(int groups, String strategy, Map<String, String> settings) {
         this(new ClusterPlan(NAMES.size(), groups, strategy, settings));
     }
 
-    /** Not started; the others are added. */
+    /** Prepares a cluster of one node, without starting it. A test can add more nodes later. */
     public static ThreeNodes beginningWithOne(Map<String, String> settings) {
         return new ThreeNodes(new ClusterPlan(1, 1, "sync", settings));
     }
 
     private ThreeNodes(ClusterPlan plan) {
-        cluster = LocalCluster.create(folder, plan, PROGRAM, line -> {});
+        cluster = LocalCluster.create(directory, plan, PROGRAM, line -> {});
     }
 
-    /** Returns when all replicas are in sync. */
+    /** Starts the nodes and waits until all replicas are in sync. */
     public void start() {
         cluster.start(LIMIT);
         cluster.awaitInSync(LIMIT);
@@ -69,7 +71,7 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     public Path home(String node) {
-        return folder.resolve(node);
+        return directory.resolve(node);
     }
 
     public Waystation connect() {
@@ -84,7 +86,7 @@ public final class ThreeNodes implements AutoCloseable {
                 .node();
     }
 
-    /** Restarts all nodes, one after the other, as the operator does it. */
+    /** Restarts the nodes one at a time with {@code local-cluster restart --rolling}. */
     public void restartRolling() {
         Outcome outcome =
                 CommandLine.runHere(
@@ -92,27 +94,30 @@ public final class ThreeNodes implements AutoCloseable {
                         "restart",
                         "--rolling",
                         "--timeout=" + LIMIT.toSeconds(),
-                        "--dir=" + folder);
+                        "--dir=" + directory);
         cluster.close();
-        cluster = LocalCluster.open(folder, PROGRAM, line -> {});
+        cluster = LocalCluster.open(directory, PROGRAM, line -> {});
         if (outcome.code() != 0) {
             throw new AssertionError(outcome);
         }
     }
 
-    /** Gives a command to a node. */
+    /** Runs a command on a node and returns its exit code and output. */
     public Outcome tell(String node, String... command) {
         return CommandLine.tell(home(node), command);
     }
 
-    /** The answer of a node; again while there is none, as when nobody leads the controller. */
+    /**
+     * Runs a command on a node and returns its JSON output. Retries while it fails, for example
+     * while the controller has no leader.
+     */
     public JsonNode ask(String node, String... command) {
         List<String> all = new ArrayList<>(List.of(command));
         all.add("--json");
         long startNs = System.nanoTime();
         Outcome outcome = tell(node, all.toArray(String[]::new));
         while (outcome.code() != 0) {
-            pause(startNs, "an answer to " + all + ": " + outcome);
+            pause(startNs, "a response to" + all + ": " + outcome);
             outcome = tell(node, all.toArray(String[]::new));
         }
         try {
@@ -131,9 +136,10 @@ public final class ThreeNodes implements AutoCloseable {
 
     private void pause(long startNs, String what) {
         if (System.nanoTime() - startNs > LIMIT.toNanos()) {
-            throw new AssertionError("in vain: " + what + "; now " + cluster.status());
+            throw new AssertionError(
+                    "Timed out waiting for: " + what + "; now " + cluster.status());
         }
-        LockSupport.parkNanos(PAUSE_NS);
+        LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
 
     @Override

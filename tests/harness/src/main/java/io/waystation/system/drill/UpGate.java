@@ -4,9 +4,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Holds the load back while the server is down. Thread-safe. */
+/** Blocks the load threads while the server is down. Thread-safe. */
 final class UpGate {
-    private static final long PACE_NS = 20_000_000;
+    private static final long BACKOFF_NS = 20_000_000;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -23,7 +23,7 @@ final class UpGate {
         }
     }
 
-    /** Lets everybody go for good. */
+    /** Releases all waiting threads permanently, so that the load stops. */
     void end() {
         lock.lock();
         try {
@@ -34,7 +34,7 @@ final class UpGate {
         }
     }
 
-    /** Waits until the server is up; false when the load is to end. */
+    /** Waits until the server is up. Returns false if the load must stop. */
     boolean awaitUp() {
         lock.lock();
         try {
@@ -47,8 +47,8 @@ final class UpGate {
         }
     }
 
-    /** Holds a caller back for a moment, so that nobody spins on a server that comes up. */
-    static void pace() {
-        LockSupport.parkNanos(PACE_NS);
+    /** Sleeps briefly, so that callers do not spin while the server starts. */
+    static void backOff() {
+        LockSupport.parkNanos(BACKOFF_NS);
     }
 }

@@ -1,4 +1,7 @@
-/** Load under which a server is killed, and the checks of what is found afterwards. */
+/**
+ * Test clusters, load generators, and the checks that find lost, duplicated or reordered messages
+ * after a fault.
+ */
 @NullMarked
 package io.waystation.system.drill;
 

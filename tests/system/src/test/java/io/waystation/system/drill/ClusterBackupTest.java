@@ -101,7 +101,7 @@ final class ClusterBackupTest {
         }
     }
 
-    /** Returns the lowest offset. */
+    /** Sends 30 messages and returns the lowest acknowledged offset. */
     private static long send(ThreeNodes nodes) {
         try (Waystation client = nodes.connect();
                 Producer producer = client.producer(ProducerOptions.group("P"))) {

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** The configuration document of three nodes with one group, strategy sync, by commands. */
+/** Tests the {@code config} commands on three nodes with one {@code sync} group. */
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",
@@ -39,11 +39,11 @@ final class ConfigurationCommandsTest {
     private static final String KEY = "group.g1.minInSync";
     private static final String STRATEGY = "group.g1.strategy";
     private static final String RETENTION = "group.g1.retentionBytes";
-    private static final int REFUSED_MS = 3_000;
+    private static final int REFUSAL_TIMEOUT_MS = 3_000;
     private static final Message LARGE =
             Message.of("kept", incompressible(64 << 10)).withOrderingKey("one");
 
-    /** A slow machine does not put a replica out of the set; messages go by segments. */
+    /** The cluster uses small segments, because retention deletes only whole segments. */
     private final ThreeNodes nodes =
             new ThreeNodes("sync", Map.of("store.segment.bytes", "1048576"));
 
@@ -58,7 +58,7 @@ final class ConfigurationCommandsTest {
     }
 
     @Test
-    void anOptionIsChangedUnderLoadAndOutlivesTheDeathOfAllNodes() throws Exception {
+    void anOptionChangedUnderLoadSurvivesAKillOfAllNodes() throws Exception {
         long startMs = System.currentTimeMillis();
         try (PlannedLoad load = new PlannedLoad(nodes.cluster().nameServers(), "configured")) {
             load.awaitMore();
@@ -72,28 +72,28 @@ final class ConfigurationCommandsTest {
         nodes.await(
                 "the history is " + history,
                 () -> history.equals(nodes.ask("n2", "config", "history")));
-        awaitObeyed(KEY, "3");
-        checkThatItIsMeant();
+        awaitApplied(KEY, "3");
+        checkMinInSyncIsEnforced();
     }
 
     @Test
-    void messagesGoOnceTheirGroupIsToKeepFewerUnderEachStrategy() throws Exception {
+    void loweringRetentionDeletesMessagesUnderEachStrategy() throws Exception {
         try (Waystation client = nodes.connect();
                 Producer producer = client.producer(ProducerOptions.group("kept"))) {
             Puller puller = client.puller("kept-reader");
-            SendReceipt first = PlannedLoad.insist(() -> producer.send(LARGE));
+            SendReceipt first = PlannedLoad.retry(() -> producer.send(LARGE));
             JsonNode plan = nodes.ask("n1", "config", "set", RETENTION + "=1", "--dry-run");
             assertTrue(
                     plan.path("effects").toString().contains("are deleted permanently"), "" + plan);
             assertEquals(0, puller.minOffset(first.queue()));
             change(1, "n1", "config", "set", RETENTION + "=1", "--revision", "0");
-            awaitObeyed(RETENTION, "1");
-            awaitGone(producer, puller);
+            awaitApplied(RETENTION, "1");
+            sendUntilRetentionDeletes(producer, puller);
 
             change(2, "n1", "config", "set", STRATEGY + "=raft", "--revision", "1");
-            awaitObeyed(STRATEGY, "raft");
-            awaitObeyed(RETENTION, "1");
-            awaitGone(producer, puller);
+            awaitApplied(STRATEGY, "raft");
+            awaitApplied(RETENTION, "1");
+            sendUntilRetentionDeletes(producer, puller);
         }
     }
 
@@ -103,14 +103,17 @@ final class ConfigurationCommandsTest {
         return bytes;
     }
 
-    /** Sends until the first of it is deleted: the segment that is written to always stays. */
-    private void awaitGone(Producer producer, Puller puller) throws Exception {
-        SendReceipt first = PlannedLoad.insist(() -> producer.send(LARGE));
+    /**
+     * Sends messages until retention has deleted the first of them. The active segment is never
+     * deleted, so it must fill up.
+     */
+    private void sendUntilRetentionDeletes(Producer producer, Puller puller) throws Exception {
+        SendReceipt first = PlannedLoad.retry(() -> producer.send(LARGE));
         nodes.await(
                 first + " is deleted",
                 () -> {
-                    SendReceipt unused = PlannedLoad.insist(() -> producer.send(LARGE));
-                    return PlannedLoad.insist(() -> puller.minOffset(first.queue()))
+                    SendReceipt unused = PlannedLoad.retry(() -> producer.send(LARGE));
+                    return PlannedLoad.retry(() -> puller.minOffset(first.queue()))
                             > first.offset();
                 });
     }
@@ -124,24 +127,24 @@ final class ConfigurationCommandsTest {
                 "a preview changes nothing");
 
         change(1, "n1", "config", "set", KEY + "=3", "--revision", "0");
-        awaitObeyed(KEY, "3");
+        awaitApplied(KEY, "3");
         load.awaitMore();
 
-        String told = "since then: 1 by (local) at n1: " + KEY + " (unset) -> 3";
+        String conflict = "since then: 1 by (local) at n1: " + KEY + " (unset) -> 3";
         nodes.await(
-                "the second operator is told: " + told,
+                "the second operator is told: " + conflict,
                 () ->
                         nodes.tell("n2", "config", "set", KEY + "=1", "--revision", "0")
                                 .err()
-                                .contains(told));
+                                .contains(conflict));
         assertEquals(1, nodes.ask("n2", "config", "show").path("revision").asLong());
 
         change(2, "n2", "config", "set", KEY + "=2", "--revision", "1");
-        awaitObeyed(KEY, "2");
+        awaitApplied(KEY, "2");
         load.awaitMore();
 
         change(3, "n3", "config", "rollback", "1", "--revision", "2");
-        awaitObeyed(KEY, "3");
+        awaitApplied(KEY, "3");
         load.awaitMore();
     }
 
@@ -176,8 +179,11 @@ final class ConfigurationCommandsTest {
         return all;
     }
 
-    /** With two of three in sync nothing is taken, unless the document says that it is enough. */
-    private void checkThatItIsMeant() throws Exception {
+    /**
+     * Checks that {@code minInSync=3} is enforced: with one node down, sends fail until the
+     * configuration requires fewer replicas.
+     */
+    private void checkMinInSyncIsEnforced() throws Exception {
         nodes.cluster().kill("n3");
         nodes.await(
                 "n3 has left the in-sync set",
@@ -188,20 +194,21 @@ final class ConfigurationCommandsTest {
                 });
         try (Waystation client = nodes.connect();
                 Producer producer =
-                        client.producer(ProducerOptions.group("meant").timeoutMs(REFUSED_MS))) {
+                        client.producer(
+                                ProducerOptions.group("meant").timeoutMs(REFUSAL_TIMEOUT_MS))) {
             assertThrows(
                     WaystationException.class,
                     () -> producer.send(Message.of("configured", "with two of three")));
             change(4, "n1", "config", "set", STRATEGY + "=async", "--revision", "3");
-            nodes.await("async waits for no other", () -> isTaken(producer));
+            nodes.await("async acknowledges with one node down", () -> isAcknowledged(producer));
             change(5, "n1", "config", "set", STRATEGY + "=", "--revision", "4");
-            nodes.await("sync wants three", () -> !isTaken(producer));
+            nodes.await("sync requires three replicas", () -> !isAcknowledged(producer));
             change(6, "n1", "config", "set", KEY + "=2", "--revision", "5");
-            nodes.await("two of three are enough", () -> isTaken(producer));
+            nodes.await("two of three are enough", () -> isAcknowledged(producer));
         }
     }
 
-    private static boolean isTaken(Producer producer) {
+    private static boolean isAcknowledged(Producer producer) {
         try {
             return producer.send(Message.of("configured", "with two")).attempts() > 0;
         } catch (WaystationException e) {
@@ -210,8 +217,8 @@ final class ConfigurationCommandsTest {
     }
 
     /**
-     * Again while no voter leads, which a busy machine can cause. The arguments name the revision
-     * before, so that it is not made twice.
+     * Retries a change until the configuration has the revision. The arguments name the previous
+     * revision, so the change is applied at most once.
      */
     private void change(long revision, String node, String... arguments) throws Exception {
         nodes.await(
@@ -222,9 +229,9 @@ final class ConfigurationCommandsTest {
                 });
     }
 
-    private void awaitObeyed(String key, String value) throws Exception {
+    private void awaitApplied(String key, String value) throws Exception {
         nodes.await(
-                "every replica goes by " + key + "=" + value,
+                "every replica has applied" + key + "=" + value,
                 () -> {
                     for (JsonNode entry : nodes.ask("n1", "config", "show").path("entries")) {
                         if (entry.path("key").asText().equals(key)) {

@@ -14,12 +14,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Each fault that the checker is for, planted into a sound history. */
+/**
+ * Injects each kind of violation into a valid history and checks that {@link DeliveryChecker}
+ * reports it.
+ */
 final class DeliveryCheckerTest {
     private static final QueueRef QUEUE = new QueueRef("T", "b", 0);
     private static final QueueRef OTHER = new QueueRef("T", "b", 1);
 
-    /** Ten messages of one producer in one queue, and one that was not answered but stored. */
+    /**
+     * Ten acknowledged messages of one producer in one queue. The stored messages also include an
+     * unacknowledged eleventh.
+     */
     private final List<Acknowledged> acknowledged =
             IntStream.range(0, 10)
                     .mapToObj(i -> new Acknowledged("p", i, "id" + i, QUEUE, i))
@@ -35,7 +41,7 @@ final class DeliveryCheckerTest {
             IntStream.range(0, 12).mapToObj(i -> "p-" + i).collect(Collectors.toSet());
 
     @Test
-    void acceptsASoundHistory() {
+    void acceptsAValidHistory() {
         assertEquals(List.of(), check());
     }
 
@@ -52,20 +58,20 @@ final class DeliveryCheckerTest {
     }
 
     @Test
-    void findsADoubledMessage() {
+    void findsADuplicateMessage() {
         stored.add(new Stored("p-3", "id3", QUEUE, 11, true));
         assertFound("stored again: ");
     }
 
     @Test
-    void findsADoubledUnansweredMessage() {
+    void findsADuplicateUnacknowledgedMessage() {
         stored.add(new Stored("p-10", "id10", QUEUE, 11, true));
         assertFound("stored again: ");
     }
 
     @Test
     void findsReorderedMessages() {
-        swapPlaces(4, 5);
+        swapOffsets(4, 5);
         assertFound("out of order: ");
         assertFound("elsewhere: ");
     }
@@ -74,7 +80,7 @@ final class DeliveryCheckerTest {
     void findsAcknowledgementsOutOfOrder() {
         acknowledged.set(4, new Acknowledged("p", 4, "id4", QUEUE, 5));
         acknowledged.set(5, new Acknowledged("p", 5, "id5", QUEUE, 4));
-        swapPlaces(4, 5);
+        swapOffsets(4, 5);
         assertFound("out of order: ");
     }
 
@@ -85,7 +91,7 @@ final class DeliveryCheckerTest {
     }
 
     @Test
-    void findsAHole() {
+    void findsAnOffsetGap() {
         stored.set(10, new Stored("p-10", "id10", QUEUE, 11, true));
         assertFound("has offset 11 at 10");
     }
@@ -109,12 +115,12 @@ final class DeliveryCheckerTest {
     }
 
     @Test
-    void findsAPlaceThatWasAcknowledgedTwice() {
+    void findsAnOffsetThatWasAcknowledgedTwice() {
         acknowledged.add(new Acknowledged("p", 10, "id10", QUEUE, 9));
         assertFound("place acknowledged twice: ");
     }
 
-    private void swapPlaces(int one, int two) {
+    private void swapOffsets(int one, int two) {
         Stored first = stored.get(one);
         Stored second = stored.get(two);
         stored.set(one, new Stored(second.key(), second.msgId(), QUEUE, first.offset(), true));

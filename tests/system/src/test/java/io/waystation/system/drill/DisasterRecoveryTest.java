@@ -101,7 +101,8 @@ final class DisasterRecoveryTest {
                 client.pushConsumer(
                         PushOptions.of("C", TOPIC),
                         message -> {
-                            consumed.add(place(message.queue(), message.offset(), message.body()));
+                            consumed.add(
+                                    location(message.queue(), message.offset(), message.body()));
                             return true;
                         });
                 Awaitility.await()
@@ -138,7 +139,7 @@ final class DisasterRecoveryTest {
                 sites.await("b1", "a", "mirroring");
                 List.of("kill b1", "kill b2").forEach(sites::cluster);
                 send(producer, "lost");
-                acknowledged.removeIf(place -> place.contains("lost"));
+                acknowledged.removeIf(location -> location.contains("lost"));
             }
             List.of("kill a1", "kill a2", "restart b1", "restart b2").forEach(sites::cluster);
             Awaitility.await()
@@ -156,7 +157,7 @@ final class DisasterRecoveryTest {
             }
             assertTrue(
                     assertStored(nameServers).stream()
-                                    .filter(place -> place.contains("lost"))
+                                    .filter(location -> location.contains("lost"))
                                     .count()
                             >= 10);
         }
@@ -355,7 +356,7 @@ final class DisasterRecoveryTest {
                             .pollDelay(Duration.ZERO)
                             .ignoreExceptions()
                             .until(() -> producer.send(message), Sent::ok);
-            acknowledged.add(place(sent.queue(), sent.offset(), message.body()));
+            acknowledged.add(location(sent.queue(), sent.offset(), message.body()));
         }
         return sent;
     }
@@ -371,7 +372,7 @@ final class DisasterRecoveryTest {
                             .forEach(
                                     message ->
                                             stored.add(
-                                                    place(
+                                                    location(
                                                             queue,
                                                             message.offset(),
                                                             message.body())));
@@ -381,11 +382,12 @@ final class DisasterRecoveryTest {
             }
         }
         assertEquals(
-                List.of(), acknowledged.stream().filter(place -> !stored.contains(place)).toList());
+                List.of(),
+                acknowledged.stream().filter(location -> !stored.contains(location)).toList());
         return stored;
     }
 
-    private static String place(QueueRef queue, long offset, String body) {
+    private static String location(QueueRef queue, long offset, String body) {
         return body + " at " + offset + " of " + queue;
     }
 }

@@ -73,7 +73,7 @@ final class DiskPressureDrillTest {
             await().until(() -> slow.minOffset(QUEUE) > CONSUMED && isStored(producer));
             assertTrue(alarms(client, server).contains("UNREAD_DELETED slow"));
 
-            // Without the reserve the controller's and the console's writes fail.
+            // Once the disk reserve is used up too, the controller's and the console's writes fail.
             await().until(
                             () -> {
                                 disk.fill("others", 0);

@@ -22,7 +22,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The drill as an operator runs it: three nodes, one group, its master killed and cut off. */
+/**
+ * Runs the {@code drill} command as an operator would, by default on three nodes with one group
+ * whose master is killed or partitioned.
+ */
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",
@@ -31,22 +34,25 @@ final class DrillTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sync", "raft"})
-    void eachStrategyKeepsItsPromiseThroughAFailover(String strategy) throws Exception {
+    void eachStrategyKeepsItsGuaranteeThroughAFailover(String strategy) throws Exception {
         check(strategy, "kill", 1, false);
     }
 
-    /** The short tier covers its plugin through {@code sync}, and {@code async} in one process. */
+    /**
+     * Runs only in the long tier. The short tier covers the same plugin through {@code sync}, and
+     * {@code async} with in-process brokers.
+     */
     @Test
     @Tag("full")
     @Tag("drills")
-    void asyncKeepsItsPromiseThroughAFailover() throws Exception {
+    void asyncKeepsItsGuaranteeThroughAFailover() throws Exception {
         check("async", "kill", 1, false);
     }
 
     @Test
     @Tag("full")
     @Tag("drills")
-    void syncLosesNothingWhenItsMasterIsKilledOrCutOff() throws Exception {
+    void syncLosesNothingWhenItsMasterIsKilledOrPartitioned() throws Exception {
         check("sync", "kill-master,deaf,kill,cut", 4, false);
     }
 
@@ -73,10 +79,13 @@ final class DrillTest {
         check(strategy, "disk-empty,disk-rollback,disk-copy,disk-damage", 4, false);
     }
 
-    /** One switchover and one isolated site; ten of each, also lost, in the full tier. */
+    /**
+     * The short tier runs one switchover and one site partition. The long tier runs ten switchovers
+     * and ten site partitions or kills.
+     */
     @Test
     @Tag("dr")
-    void whatSiteFaultsLoseIsInQuarantine() throws Exception {
+    void messagesLostInSiteFaultsAreQuarantined() throws Exception {
         checkSites(
                 "switchover,site-cut,switchover,site-kill,site-cut,switchover,site-kill,switchover",
                 Boolean.getBoolean("waystation.full") ? 20 : 2);
@@ -143,13 +152,14 @@ final class DrillTest {
         assertEquals(2, report.get("stops").size());
     }
 
-    private static void check(String strategy, String usualFaults, int usualRounds, boolean isApart)
+    private static void check(
+            String strategy, String defaultFaults, int defaultRounds, boolean usesNamespaces)
             throws Exception {
-        int rounds = Integer.getInteger("drill.rounds", usualRounds);
-        String faults = System.getProperty("drill.faults", usualFaults);
+        int rounds = Integer.getInteger("drill.rounds", defaultRounds);
+        String faults = System.getProperty("drill.faults", defaultFaults);
         JsonNode report =
                 drill(
-                        isApart,
+                        usesNamespaces,
                         "--strategy=" + strategy,
                         "--faults=" + faults,
                         "--rounds=" + rounds);
@@ -158,27 +168,33 @@ final class DrillTest {
         }
         assertEquals(rounds, report.get("stops").size());
         for (JsonNode stop : report.get("stops")) {
-            // How long it took is up to the machine, too: see docs/benchmarks.md.
+            // Only recovery is asserted, because its duration depends on the machine; see
+            // docs/benchmarks.md.
             assertTrue(stop.get("ms").asLong() >= 0, report::toPrettyString);
         }
     }
 
-    private static JsonNode drill(boolean isApart, String... options) throws Exception {
-        Path folder = ServerKind.WAYSTATION.emptyFolder();
-        Path json = folder.resolve("report.json");
+    private static JsonNode drill(boolean usesNamespaces, String... options) throws Exception {
+        Path directory = ServerKind.WAYSTATION.emptyFolder();
+        Path json = directory.resolve("report.json");
         List<String> command =
                 new ArrayList<>(
-                        List.of("drill", "--dir", folder.toString(), "--report", json.toString()));
+                        List.of(
+                                "drill",
+                                "--dir",
+                                directory.toString(),
+                                "--report",
+                                json.toString()));
         String seed = System.getProperty("seed", "");
         if (!seed.isEmpty()) {
             command.addAll(List.of("--seed", seed));
         }
         command.addAll(List.of(options));
-        if (isApart) {
+        if (usesNamespaces) {
             command.add("--apart");
         }
         String[] line = command.toArray(String[]::new);
-        Outcome outcome = isApart ? CommandLine.runApart(line) : CommandLine.run("", line);
+        Outcome outcome = usesNamespaces ? CommandLine.runApart(line) : CommandLine.run("", line);
         assertEquals(0, outcome.code(), () -> outcome.out() + outcome.err());
         JsonNode report = new ObjectMapper().readTree(json.toFile());
         assertTrue(report.get("good").asBoolean(), outcome::out);

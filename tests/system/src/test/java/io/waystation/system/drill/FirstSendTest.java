@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import java.util.List;
 import java.util.Map;
 
-/** The first send to a new topic happens while its broker group has no master. */
+/** Tests the first send to a new topic while its broker group has no master. */
 @Tag("full")
 @Tag("cluster")
 @DisabledIfSystemProperty(

@@ -128,7 +128,10 @@ final class FloatingAddressTest {
         return holders;
     }
 
-    /** Waits for an acknowledgement after a time, and for all messages acknowledged until then. */
+    /**
+     * Waits until a send is acknowledged after {@code afterMs}, and until the consumer has received
+     * all messages acknowledged by then.
+     */
     private void awaitDelivery(long afterMs) {
         for (String version : VERSIONS) {
             Map<String, Long> sent =

@@ -42,26 +42,32 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A node whose home lies on a small file system that gets full: by its own messages, and by others
- * to the last byte. It is never restarted by hand.
+ * Tests a node on a small file system that fills up, either with the node's messages or completely
+ * with other files. The node must recover without a manual restart.
  */
-@SuppressWarnings("NullAway.Init") // JUnit calls the set-up first
+@SuppressWarnings("NullAway.Init") // JUnit initializes the fields in mount().
 final class FullDiskTest {
     private static final int DISK_MIB = 160;
-    private static final long ROOM_BYTES = 48L << 20;
+    private static final long FREE_BYTES = 48L << 20;
     private static final int SYSTEM_BUSY = 2;
     private static final int SERVICE_NOT_AVAILABLE = 14;
 
-    /** From here on RocketMQ's clients speak of themselves, as of a route that they did not get. */
-    private static final int FIRST_CODE_OF_CLIENTS = 10_000;
+    /**
+     * The lowest error code that RocketMQ's client generates itself, for example for a missing
+     * route.
+     */
+    private static final int CLIENT_CODE_MIN = 10_000;
 
-    /** So that also a slow machine sends more in a minute than retention makes room for. */
+    /**
+     * A body size large enough that even a slow machine writes more per minute than retention
+     * frees.
+     */
     private static final int LARGE_BYTES = 250_000;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /** Twice the time after which LMDB is given what there is. */
-    private static final Duration LMDB_TRIES = Duration.ofSeconds(2);
+    /** Twice the interval at which committed records are copied to LMDB. */
+    private static final Duration LMDB_WRITE_WAIT = Duration.ofSeconds(2);
 
     static final List<String> SMALL =
             List.of(
@@ -73,13 +79,13 @@ final class FullDiskTest {
                     "store.lmdb.bytes=1048576");
 
     private SmallDisk disk;
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void mount() {
         assumeTrue(ServerKind.chosen() == ServerKind.WAYSTATION);
-        folder = ServerKind.chosen().emptyFolder();
-        Optional<SmallDisk> mounted = SmallDisk.over(folder, DISK_MIB);
+        directory = ServerKind.chosen().emptyFolder();
+        Optional<SmallDisk> mounted = SmallDisk.over(directory, DISK_MIB);
         Prerequisites.require(mounted.isPresent(), "no right to mount: unshare --mount fails");
         disk = mounted.get();
     }
@@ -92,14 +98,14 @@ final class FullDiskTest {
     }
 
     @Test
-    void goesOnByItselfWhenAnOperatorMakesRoom() {
+    void resumesWhenAnOperatorFreesSpace() {
         try (MessageServer server = start()) {
-            KillDrill drill = new KillDrill(server, 1, () -> {}, (int) PATIENCE.toMillis());
+            KillDrill drill = new KillDrill(server, 1, () -> {}, (int) TIMEOUT.toMillis());
             Report report =
                     drill.during(
                             () -> {
                                 drill.awaitAcknowledged(1000);
-                                disk.fill("ballast", ROOM_BYTES);
+                                disk.fill("ballast", FREE_BYTES);
                                 assertRefusedForTheDisk(server);
                                 drill.awaitConsumed();
                                 disk.fill("others", 0);
@@ -110,11 +116,12 @@ final class FullDiskTest {
                                 drill.awaitAcknowledged(1000);
                             });
             assertEquals(List.of(), report.violations(), server::logTail);
-            Set<Integer> answers = new HashSet<>(drill.failures().keySet());
-            // A busy machine lets clients give up without an answer, and LMDB fall behind.
-            answers.removeIf(code -> code < 0 || code >= FIRST_CODE_OF_CLIENTS);
-            answers.remove(SYSTEM_BUSY);
-            assertEquals(Set.of(SERVICE_NOT_AVAILABLE), answers, () -> drill.failures().toString());
+            Set<Integer> codes = new HashSet<>(drill.failures().keySet());
+            // Under load, clients may time out, and the broker may throttle sends while LMDB
+            // catches up.
+            codes.removeIf(code -> code < 0 || code >= CLIENT_CODE_MIN);
+            codes.remove(SYSTEM_BUSY);
+            assertEquals(Set.of(SERVICE_NOT_AVAILABLE), codes, () -> drill.failures().toString());
         }
     }
 
@@ -123,7 +130,7 @@ final class FullDiskTest {
     @Tag("node")
     void losesNothingWhenOthersFillTheDiskAndTheNodeIsKilled() {
         try (MessageServer server = start()) {
-            KillDrill drill = new KillDrill(server, 2, () -> makeRoomOnceStarted(server));
+            KillDrill drill = new KillDrill(server, 2, () -> freeSpaceOnceStarted(server));
             Report report =
                     drill.during(
                             () -> {
@@ -137,13 +144,17 @@ final class FullDiskTest {
         }
     }
 
-    /** Until LMDB, too, has found no room: the little that it has to write may still find some. */
+    /**
+     * Refills the disk under load until an LMDB write fails too. A small write can still fit on a
+     * nearly full disk.
+     */
     private void fillUnderLoad(MessageServer server, KillDrill drill) {
         await().pollDelay(Duration.ZERO)
-                .pollInterval(LMDB_TRIES)
+                .pollInterval(LMDB_WRITE_WAIT)
                 .until(
                         () -> {
-                            // Its log may find no room, too; then the console has it.
+                            // If the log file cannot be written either, the message appears in the
+                            // process output.
                             if ((log() + server.logTail()).contains("no space left")) {
                                 return true;
                             }
@@ -154,9 +165,13 @@ final class FullDiskTest {
                         });
     }
 
-    /** It starts on the full disk, and is ready when there is room. */
-    private void makeRoomOnceStarted(MessageServer server) {
-        // What it had deleted and still open is free only now.
+    /**
+     * Makes the node start on a full disk, and frees space once it has reported that it cannot
+     * write.
+     */
+    private void freeSpaceOnceStarted(MessageServer server) {
+        // Files that the node had deleted but still held open were freed only by the kill, so fill
+        // the disk again.
         disk.fill("others", 0);
         Thread.startVirtualThread(
                 () -> {
@@ -168,7 +183,7 @@ final class FullDiskTest {
     @Test
     @Tag("full")
     @Tag("node")
-    void goesOnByItselfWhenRetentionMakesRoom() {
+    void resumesWhenRetentionFreesSpace() {
         try (MessageServer server = start("broker.retention.diskPercent=60");
                 RocketClient client = ClientVersion.V5_5_0.connect(server.nameServer())) {
             Producer producer =
@@ -177,15 +192,16 @@ final class FullDiskTest {
             awaitRefusal(producer, "T-many", LARGE_BYTES);
             PullConsumer consumer = client.pullConsumer("G-many");
             Map<QueueRef, Long> before = await().until(() -> oldest(consumer), it -> true);
-            // Some are taken before anything is deleted: the journal, too, gives room back. The
-            // disk is looked at every 10 s, and not for a minute after something was deleted.
-            await().atMost(PATIENCE.multipliedBy(2))
+            // Some sends succeed before retention deletes anything, because the journal also frees
+            // space. Retention checks the disk every 10 s, and pauses for a minute after a
+            // deletion.
+            await().atMost(TIMEOUT.multipliedBy(2))
                     .until(
                             () ->
                                     refusal(producer, "T-many", LARGE_BYTES) == null
                                             && areAllLater(oldest(consumer), before));
             for (QueueRef queue : before.keySet()) {
-                // More may be deleted between the two questions.
+                // Retention may delete more messages between the offset request and the pull.
                 await().until(
                                 () -> {
                                     long oldest = consumer.minOffset(queue);
@@ -218,12 +234,15 @@ final class FullDiskTest {
                                 ServerSettings.defaults()
                                         .with(settings)
                                         .startedBy(disk.commandPrefix()),
-                                folder);
+                                directory);
         server.start();
         return server;
     }
 
-    /** Both clients are told so in words, with a code that they take to another broker. */
+    /**
+     * Checks that both client versions get an error that names the disk, with a code that makes
+     * them try another broker.
+     */
     private static void assertRefusedForTheDisk(MessageServer server) {
         for (ClientVersion version : List.of(ClientVersion.V4_9_8, ClientVersion.V5_5_0)) {
             try (RocketClient client = version.connect(server.nameServer())) {
@@ -235,7 +254,10 @@ final class FullDiskTest {
         }
     }
 
-    /** Sends until it is refused as on a full disk; a busy machine may give no answer before. */
+    /**
+     * Sends until the broker refuses with SERVICE_NOT_AVAILABLE. Earlier sends may succeed or fail
+     * differently while the disk fills up.
+     */
     private static ClientFailure awaitRefusal(Producer producer, String topic, int bytes) {
         return Objects.requireNonNull(
                 await().pollInterval(Duration.ofMillis(1))
@@ -266,14 +288,14 @@ final class FullDiskTest {
     private String log() {
         try {
             return Files.readString(disk.file("log/waystation.log"));
-        } catch (IOException gone) {
-            return gone.toString();
+        } catch (IOException unreadable) {
+            return unreadable.toString();
         }
     }
 
     private static ConditionFactory await() {
         return Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptionsInstanceOf(ClientFailure.class);
     }

@@ -104,7 +104,10 @@ final class GroupLifecycleTest {
         assertEquals(1, groups().size());
     }
 
-    /** A client with an outdated route still reaches the broker. */
+    /**
+     * Sends directly to the group's master, as a client with an outdated route would, and expects a
+     * refusal.
+     */
     private void assertSendsAreRefused(String group) throws Exception {
         try (Waystation client = nodes.connect();
                 IoThreads threads = new IoThreads("test", 1)) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A cluster of one node becomes one of three, as docs/operations.md tells it, under load. */
+/** Grows a cluster from one node to three under load, as docs/operations.md describes. */
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",
@@ -26,11 +26,11 @@ final class GrowingClusterTest {
     private static final String FIRST = "n1";
     private static final List<String> OTHERS = List.of("n2", "n3");
 
-    private static final Map<String, String> ALONE = Map.of("broker.minInSync", "1");
+    private static final Map<String, String> SINGLE_REPLICA = Map.of("broker.minInSync", "1");
 
     @Test
-    void oneNodeBecomesThreeVotersAndCanBeMissedThen() throws Exception {
-        try (ThreeNodes nodes = ThreeNodes.beginningWithOne(ALONE)) {
+    void growsToThreeVotersAndSurvivesLosingTheFirstNode() throws Exception {
+        try (ThreeNodes nodes = ThreeNodes.beginningWithOne(SINGLE_REPLICA)) {
             nodes.start();
             try (PlannedLoad load = new PlannedLoad(nodes.cluster().nameServers(), "growing")) {
                 load.awaitMore();
@@ -67,7 +67,7 @@ final class GrowingClusterTest {
         }
     }
 
-    /** Asked for again where it took too long; then it says that they vote already. */
+    /** Requests two more voters and returns whether all three nodes vote. */
     private static boolean areThreeVoters(ThreeNodes nodes) throws Exception {
         Outcome unused = nodes.tell(FIRST, "voter", "add", "n2", "n3");
         Set<String> voting = new HashSet<>();

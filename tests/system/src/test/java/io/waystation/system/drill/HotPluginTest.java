@@ -48,8 +48,8 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
 /**
- * The plugin that replicates, and the node's own store and name server, replaced under load in
- * nodes that run on.
+ * Replaces the replication plugin, the store bundle and the name server bundle in running nodes
+ * under load.
  */
 @DisabledIfSystemProperty(
         named = "server",
@@ -61,35 +61,36 @@ final class HotPluginTest {
     private static final int REPLACEMENTS =
             Integer.getInteger(
                     "plugin.replacements", Boolean.getBoolean("waystation.full") ? 3 : 1);
-    private static final Duration LIMIT = Duration.ofMinutes(3);
-    private static final String REMOVED = "T-plugin-removed";
-    private static final String COMES = "Replication strategy sync is available";
-    private static final String GOES = "Replication strategy sync was removed";
-    private static final String ITS_CLASS = "io.waystation.replication.masterslave.SyncStrategy";
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final String REMOVAL_TOPIC = "T-plugin-removed";
+    private static final String AVAILABLE_LOG = "Replication strategy sync is available";
+    private static final String REMOVED_LOG = "Replication strategy sync was removed";
+    private static final String STRATEGY_CLASS =
+            "io.waystation.replication.masterslave.SyncStrategy";
     private static final String STORE = "waystation-store-lmdb";
     private static final String NAME_SERVER = "waystation-nameserver";
     private static final String NAME_SERVER_CLASS = "io.waystation.nameserver.HazelcastMember";
     private static final String STORE_CLASS = "io.waystation.store.lmdb.LmdbGroupStore";
 
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
     private Path installation = Path.of("");
     private Path plugin = Path.of("");
     private LocalCluster cluster;
 
     @BeforeAll
     void start() throws IOException {
-        folder = ServerKind.WAYSTATION.emptyFolder();
-        installation = folder.resolve("installation");
+        directory = ServerKind.WAYSTATION.emptyFolder();
+        installation = directory.resolve("installation");
         copy(Locations.installation(), installation);
         plugin = jarIn(installation.resolve("plugins"), "master-slave");
         cluster =
                 LocalCluster.create(
-                        folder.resolve("cluster"),
+                        directory.resolve("cluster"),
                         new ClusterPlan(3, 1, "sync", Map.of()),
                         installation.resolve("bin/waystation"),
                         System.out::println);
-        cluster.start(LIMIT);
-        cluster.awaitInSync(LIMIT);
+        cluster.start(TIMEOUT);
+        cluster.awaitInSync(TIMEOUT);
     }
 
     @AfterAll
@@ -99,17 +100,17 @@ final class HotPluginTest {
     }
 
     @Test
-    void replacingItLosesNothingAndLeavesNothingBehind() throws Exception {
+    void replacingThePluginLosesNoMessageAndLeaksNoClassLoader() throws Exception {
         underLoad(
                 "T-plugin-replaced",
                 () -> {
                     for (int i = 1; i <= REPLACEMENTS; i++) {
                         String next = ".r" + i;
-                        doAndAwaitLogs(COMES, () -> copy(plugin, next, plugin));
-                        cluster.awaitInSync(LIMIT);
+                        doAndAwaitLogs(AVAILABLE_LOG, () -> copy(plugin, next, plugin));
+                        cluster.awaitInSync(TIMEOUT);
                     }
                 });
-        awaitLoaders(ITS_CLASS, 1);
+        awaitLoaders(STRATEGY_CLASS, 1);
     }
 
     @Test
@@ -123,7 +124,7 @@ final class HotPluginTest {
                         replaceInEachNode(NAME_SERVER, ".r" + i);
                     }
                 });
-        // Hazelcast may hold the one before until something else takes its place.
+        // Hazelcast may keep a reference to the previous class loader until the next replacement.
         awaitLoaders(NAME_SERVER_CLASS, 2);
         for (String part : List.of(STORE, NAME_SERVER)) {
             doAndAwaitLogs(
@@ -133,24 +134,26 @@ final class HotPluginTest {
                             Files.delete(replacement(node, part));
                         }
                     });
-            cluster.awaitInSync(LIMIT);
+            cluster.awaitInSync(TIMEOUT);
         }
         awaitLoaders(STORE_CLASS, 1);
     }
 
-    /** One after the other, as an operator would. */
+    /**
+     * Replaces a bundle on one node at a time, and waits for all replicas to be in sync in between.
+     */
     private void replaceInEachNode(String part, String qualifier) throws IOException {
         Path jar = jarIn(installation.resolve("bundles/30-waystation"), part);
         for (String node : nodes()) {
             String line = part + " 0.1.0" + qualifier + " is used";
             copy(jar, qualifier, replacement(node, part));
             await().until(() -> lines(node, line) > 0);
-            cluster.awaitInSync(LIMIT);
+            cluster.awaitInSync(TIMEOUT);
         }
     }
 
     private Path replacement(String node, String part) {
-        return folder.resolve("cluster").resolve(node).resolve("plugins").resolve(part + ".jar");
+        return directory.resolve("cluster").resolve(node).resolve("plugins").resolve(part + ".jar");
     }
 
     private List<String> nodes() {
@@ -159,49 +162,59 @@ final class HotPluginTest {
 
     @Test
     @Tag("full")
-    void withoutItCommittedMessagesAreReadAndNothingIsWritten() throws Exception {
+    void withoutThePluginReadsSucceedAndWritesAreRefused() throws Exception {
         try (Waystation client = Waystation.connect(ClientOptions.of(cluster.nameServers()))) {
             Producer producer =
-                    client.producer(ProducerOptions.group("P").timeoutMs(PlannedLoad.SEND_MS_MAX));
-            producer.send(Message.of(REMOVED, "before").withOrderingKey("key"));
-            Path aside = folder.resolve("aside.jar");
-            doAndAwaitLogs(GOES, () -> Files.move(plugin, aside));
-            // The last master has tried to hand over first.
-            await().until(this::nobodyIsMaster);
+                    client.producer(
+                            ProducerOptions.group("P").timeoutMs(PlannedLoad.SEND_TIMEOUT_MS));
+            producer.send(Message.of(REMOVAL_TOPIC, "before").withOrderingKey("key"));
+            Path aside = directory.resolve("aside.jar");
+            doAndAwaitLogs(REMOVED_LOG, () -> Files.move(plugin, aside));
+            // The master tries to hand over before it steps down, so it may not have stepped down
+            // yet.
+            await().until(this::hasNoMaster);
 
-            assertEquals(List.of("before"), stored(client, REMOVED));
+            assertEquals(List.of("before"), stored(client, REMOVAL_TOPIC));
             try (Waystation hasty = Waystation.connect(ClientOptions.of(cluster.nameServers()))) {
                 Producer refused = hasty.producer(ProducerOptions.group("P").timeoutMs(3_000));
-                // A busy machine may give no answer in time, which says nothing.
+                // A timeout has an unknown outcome, so send until the broker refuses explicitly.
                 await().until(() -> !refusalOf(refused).mayHaveHappened());
             }
 
             Files.move(aside, plugin);
-            producer.send(Message.of(REMOVED, "after").withOrderingKey("key"));
-            assertEquals(List.of("before", "after"), stored(client, REMOVED));
+            producer.send(Message.of(REMOVAL_TOPIC, "after").withOrderingKey("key"));
+            assertEquals(List.of("before", "after"), stored(client, REMOVAL_TOPIC));
         }
     }
 
     private static WaystationException refusalOf(Producer producer) {
         return assertThrows(
-                WaystationException.class, () -> producer.send(Message.of(REMOVED, "meanwhile")));
+                WaystationException.class,
+                () -> producer.send(Message.of(REMOVAL_TOPIC, "meanwhile")));
     }
 
-    /** As all of them say: who does not answer in time may still be. */
-    private boolean nobodyIsMaster() {
+    /**
+     * Returns whether every replica responds and none is master. An unresponsive replica could
+     * still be master.
+     */
+    private boolean hasNoMaster() {
         return cluster.status()
                 .replicas()
                 .noneMatch(replica -> replica.isMaster() || replica.isDown());
     }
 
-    /** Sends one after the other while a change is made: each succeeds, and is there in order. */
+    /**
+     * Sends synchronously while the change runs, and checks that every send succeeded and is stored
+     * in order.
+     */
     private void underLoad(String topic, Change change) throws Exception {
         AtomicBoolean ended = new AtomicBoolean();
         List<String> acknowledged = new ArrayList<>();
         ConcurrentLinkedQueue<WaystationException> failures = new ConcurrentLinkedQueue<>();
         try (Waystation client = Waystation.connect(ClientOptions.of(cluster.nameServers()))) {
             Producer producer =
-                    client.producer(ProducerOptions.group("P").timeoutMs(PlannedLoad.SEND_MS_MAX));
+                    client.producer(
+                            ProducerOptions.group("P").timeoutMs(PlannedLoad.SEND_TIMEOUT_MS));
             Thread load =
                     Thread.ofPlatform()
                             .start(
@@ -219,25 +232,26 @@ final class HotPluginTest {
                                         }
                                     });
             try {
-                change.make();
+                change.apply();
             } finally {
                 ended.set(true);
                 load.join();
             }
-            assertEquals(List.of(), List.copyOf(failures), "of sends that waited for minutes");
+            assertEquals(
+                    List.of(), List.copyOf(failures), "sends that failed despite a long timeout");
             assertEquals(acknowledged, stored(client, topic));
         }
     }
 
-    /** Bodies in the order of their queue, each once; what was sent again follows its first. */
+    /** Returns the bodies in queue order, without the duplicates that retries cause. */
     private static List<String> stored(Waystation client, String topic) {
         return PlannedLoad.stored(client, topic).stream().distinct().toList();
     }
 
-    /** The same jar with another version, put there in one step. */
+    /** Atomically writes a copy of the jar with another version qualifier to the target path. */
     private void copy(Path jar, String qualifier, Path target) throws IOException {
         Path next =
-                Files.copy(jar, folder.resolve("next.jar"), StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(jar, directory.resolve("next.jar"), StandardCopyOption.REPLACE_EXISTING);
         try (FileSystem content = FileSystems.newFileSystem(next)) {
             Path file = content.getPath("META-INF/MANIFEST.MF");
             Manifest manifest;
@@ -255,15 +269,15 @@ final class HotPluginTest {
     }
 
     private interface Change {
-        void make() throws IOException;
+        void apply() throws IOException;
     }
 
-    /** Makes a change that every node answers with this line in its log. */
+    /** Applies a change and waits until every node logs the given line once more. */
     private void doAndAwaitLogs(String line, Change change) throws IOException {
         Map<String, Long> before = new HashMap<>();
         List<String> nodes = nodes();
         nodes.forEach(node -> before.put(node, lines(node, line)));
-        change.make();
+        change.apply();
         for (String node : nodes) {
             await().until(() -> lines(node, line) > before.getOrDefault(node, 0L));
         }
@@ -272,7 +286,7 @@ final class HotPluginTest {
     private long lines(String node, String text) {
         try (Stream<String> lines =
                 Files.lines(
-                        folder.resolve("cluster").resolve(node).resolve("log/waystation.log"))) {
+                        directory.resolve("cluster").resolve(node).resolve("log/waystation.log"))) {
             return lines.filter(line -> line.contains(text)).count();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -291,7 +305,10 @@ final class HotPluginTest {
         }
     }
 
-    /** How many class loaders a node has that have loaded a class. */
+    /**
+     * Returns the number of a node's class loaders that still hold the class after a garbage
+     * collection.
+     */
     private static long loadersOf(String className, NodeStatus node) throws Exception {
         jcmd(node.pid(), "GC.run");
         return jcmd(node.pid(), "VM.classloaders", "show-classes")
@@ -311,8 +328,8 @@ final class HotPluginTest {
         return out;
     }
 
-    private static Path jarIn(Path folder, String name) throws IOException {
-        try (Stream<Path> jars = Files.list(folder)) {
+    private static Path jarIn(Path parent, String name) throws IOException {
+        try (Stream<Path> jars = Files.list(parent)) {
             Optional<Path> found = jars.filter(jar -> jar.toString().contains(name)).findAny();
             return found.orElseThrow();
         }
@@ -330,6 +347,6 @@ final class HotPluginTest {
     }
 
     private static ConditionFactory await() {
-        return Awaitility.await().atMost(LIMIT).pollInterval(Duration.ofMillis(100));
+        return Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(100));
     }
 }

@@ -21,8 +21,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * kill -9 at random moments under load: once, 5 times in the full tier, or {@code -Dkills=50};
- * {@code -Dseed=} repeats the moments of a run.
+ * Kills a node with SIGKILL at random moments under load: once by default, 5 times in the long
+ * tier, or as set by {@code -Dkills=}. {@code -Dseed=} repeats the timing of a run.
  */
 @Tag("drills")
 final class KillUnderLoadTest {
@@ -61,7 +61,7 @@ final class KillUnderLoadTest {
         }
     }
 
-    /** The drill itself: a server that comes back without its data must not pass it. */
+    /** Validates the drill: it must report a server that restarts without its data. */
     @Test
     @Tag("full")
     void findsThatAServerHasLostItsData() {
@@ -76,17 +76,20 @@ final class KillUnderLoadTest {
         }
     }
 
-    /** What either kind of server keeps its messages in. */
-    private static void deleteData(Path folder) {
+    /**
+     * Deletes the message directory of either server: {@code data} for Waystation, {@code store}
+     * for RocketMQ.
+     */
+    private static void deleteData(Path directory) {
         for (String name : List.of("data", "store")) {
-            if (Files.isDirectory(folder.resolve(name))) {
-                deleteAll(folder.resolve(name));
+            if (Files.isDirectory(directory.resolve(name))) {
+                deleteAll(directory.resolve(name));
             }
         }
     }
 
-    private static void deleteAll(Path folder) {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void deleteAll(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

@@ -18,15 +18,15 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A node beside a model of what RocketMQ promises, through kill -9: 2 times, or {@code
- * -Dmodel.kills=50}; {@code -Dseed=} repeats the operations of a run.
+ * Checks a node against a model of RocketMQ's guarantees while the node is killed: twice, or as set
+ * by {@code -Dmodel.kills=}. {@code -Dseed=} repeats the operations of a run.
  */
 @Tag("full")
 @Tag("drills")
 final class MessageModelTest {
 
     @Test
-    void doesWhatTheModelSays() {
+    void conformsToTheModelThroughKills() {
         int kills = Integer.getInteger("model.kills", 2);
         long seed = Long.getLong("seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
         ServerSettings settings =
@@ -35,7 +35,8 @@ final class MessageModelTest {
                                 List.of(
                                         "broker.transaction.timeoutMs=1000",
                                         "broker.transaction.checkIntervalMs=1000",
-                                        // A busy machine may answer late, and often.
+                                        // A slow producer may miss many checks, which must not roll
+                                        // back its transaction.
                                         "broker.transaction.checksMax=1000"));
         try (MessageServer server = ServerKind.WAYSTATION.create(settings)) {
             server.start();
@@ -60,21 +61,21 @@ final class MessageModelTest {
     }
 
     @Test
-    void aPromiseThatIsBrokenIsFound() {
-        Promises promises = new Promises();
-        promises.later("timer", 2_000);
-        promises.later("late", 0);
-        promises.never("rolled back");
-        assertEquals(List.of(), promises.check(List.of(seen("timer", 2_000), seen("late", 1))));
+    void detectsViolatedDeliveryExpectations() {
+        DeliveryExpectations expectations = new DeliveryExpectations();
+        expectations.later("timer", 2_000);
+        expectations.later("late", 0);
+        expectations.never("rolled back");
+        assertEquals(List.of(), expectations.check(List.of(seen("timer", 2_000), seen("late", 1))));
         assertEquals(
                 List.of("1 ms too early: timer", "must not be seen: rolled back"),
-                promises.check(
+                expectations.check(
                         List.of(seen("timer", 1_999), seen("late", 1), seen("rolled back", 1))));
-        assertEquals(List.of("never came: timer"), promises.check(List.of(seen("late", 1))));
+        assertEquals(List.of("never came: timer"), expectations.check(List.of(seen("late", 1))));
     }
 
     @Test
-    void aReceiptThatIsNotHonouredIsFound() {
+    void detectsPopViolations() {
         PopModel model = new PopModel(2);
         model.popped("held", 1, 1_000, 5_000);
         model.popped("done", 1, 1_000, 5_000);

@@ -12,17 +12,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * The group by POP of a {@link ModelDrill}: does with each message as the seed says. One thread.
+ * The POP consumer of a {@link ModelDrill}, which handles each message in a seeded random way. Not
+ * thread-safe.
  */
 final class ModelConsumer {
     static final int POP_MAX = 16;
 
-    private static final int LONGER_MS = 15_000;
+    private static final int EXTENDED_INVISIBLE_MS = 15_000;
 
-    /** What is given back at random is given back so often at most; what is bad, always. */
+    /**
+     * The number of attempts in which a normal message may fail at random. A poison message fails
+     * in every attempt.
+     */
     private static final int RANDOM_ATTEMPTS = 2;
 
-    private static final int BAD_ONE_IN = 12;
+    private static final int POISON_ONE_IN = 12;
 
     private final PopConsumer consumer;
     private final RandomGenerator random;
@@ -39,26 +43,26 @@ final class ModelConsumer {
         return popped.get();
     }
 
-    /** Whether no consumer of the group can ever deal with it. */
-    static boolean isBad(String key) {
-        return Math.floorMod(key.hashCode() / 2, BAD_ONE_IN) == 0;
+    /** Returns whether the key marks a poison message, which is never consumed successfully. */
+    static boolean isPoison(String key) {
+        return Math.floorMod(key.hashCode() / 2, POISON_ONE_IN) == 0;
     }
 
-    static Set<String> bad(Set<String> keys) {
-        return Set.copyOf(keys.stream().filter(ModelConsumer::isBad).toList());
+    static Set<String> poisonKeys(Set<String> keys) {
+        return Set.copyOf(keys.stream().filter(ModelConsumer::isPoison).toList());
     }
 
-    /** Asks for some messages, and tells what became of each. */
-    void one() {
-        one(random.nextInt(1, POP_MAX + 1), 0);
+    /** Pops a random number of messages, handles each, and records the outcomes in the model. */
+    void popOnce() {
+        popOnce(random.nextInt(1, POP_MAX + 1), 0);
     }
 
-    void one(int messagesMax, long waitMs) {
+    void popOnce(int messagesMax, long waitMs) {
         List<PoppedMessage> batch;
         try {
             batch = consumer.pop(messagesMax, waitMs);
-        } catch (WaystationException noAnswer) {
-            // What was given, if anything, comes again.
+        } catch (WaystationException failure) {
+            // If the broker did deliver messages, it redelivers them after their invisible time.
             return;
         }
         List<PoppedMessage> consumed = new ArrayList<>();
@@ -75,7 +79,8 @@ final class ModelConsumer {
             consumed.forEach(each -> settle(List.of(each), () -> consumer.acknowledge(each)));
         } else {
             settle(consumed, () -> consumer.acknowledge(consumed));
-            // Of many at a time nobody says whose time was over: these come again.
+            // A batch acknowledgement does not report expired receipts, so those messages may be
+            // redelivered.
             long nowMs = System.currentTimeMillis();
             consumed.stream()
                     .filter(each -> each.invisibleUntilMs() <= nowMs)
@@ -84,23 +89,24 @@ final class ModelConsumer {
     }
 
     private void decide(PoppedMessage message, List<PoppedMessage> consumed) {
-        if (isBad(key(message))) {
+        if (isPoison(key(message))) {
             retry(message);
             return;
         }
         boolean mayFail = message.message().attempt() <= RANDOM_ATTEMPTS;
         switch (mayFail ? random.nextInt(10) : 9) {
             case 0 -> retry(message);
-            case 1 -> tell(message, () -> longer(message));
+            case 1 -> attempt(message, () -> extendAndAcknowledge(message));
             case 2 -> {
-                // Forgotten: it comes again when its time is over.
+                // The message is left unacknowledged, so it is redelivered after its invisible
+                // time.
             }
             default -> consumed.add(message);
         }
     }
 
     private void retry(PoppedMessage message) {
-        tell(
+        attempt(
                 message,
                 () -> {
                     consumer.retry(message, 0);
@@ -108,8 +114,8 @@ final class ModelConsumer {
                 });
     }
 
-    private void longer(PoppedMessage message) {
-        PoppedMessage next = consumer.changeInvisible(message, LONGER_MS);
+    private void extendAndAcknowledge(PoppedMessage message) {
+        PoppedMessage next = consumer.changeInvisible(message, EXTENDED_INVISIBLE_MS);
         model.invisible(key(next), next.invisibleUntilMs());
         settle(List.of(next), () -> consumer.acknowledge(next));
     }
@@ -123,7 +129,7 @@ final class ModelConsumer {
         }
     }
 
-    private void tell(PoppedMessage message, Runnable request) {
+    private void attempt(PoppedMessage message, Runnable request) {
         try {
             request.run();
         } catch (WaystationException e) {

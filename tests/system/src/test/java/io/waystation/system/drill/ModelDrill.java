@@ -35,19 +35,22 @@ import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Collectors;
 
 /**
- * A server under seeded operations of real clients (sends, timers, recalls, transactions, offsets,
- * POP with all that can be said of a message), killed while they run and started again, beside a
- * model of what RocketMQ promises. What differs is a violation.
+ * Runs seeded operations of real clients (sends, timers, recalls, transactions, offset commits and
+ * every POP outcome) against a server that is killed and restarted. Reports each deviation from a
+ * model of RocketMQ's guarantees as a violation. Not thread-safe.
  */
 public final class ModelDrill {
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final int QUEUES = 3;
-    private static final int QUIET_OPERATIONS = 60;
+    private static final int SEQUENTIAL_OPERATIONS = 60;
     private static final int BURST_MIN = 30;
     private static final int BURST_MAX = 150;
     private static final int RETRIES = 6;
 
-    /** Far more than the requests about what is popped at a time take on a slow disk. */
+    /**
+     * The POP invisible time. It is far longer than handling one popped batch takes, even on a slow
+     * disk.
+     */
     private static final int INVISIBLE_MS = 10_000;
 
     private static final int POP_WAIT_MS = 3_000;
@@ -57,17 +60,15 @@ public final class ModelDrill {
     private final String topic;
     private final String group;
     private final Ledger ledger = new Ledger();
-    private final Promises promises = new Promises();
+    private final DeliveryExpectations expectations = new DeliveryExpectations();
     private final PopModel pops = new PopModel(RETRIES + 1);
     private final Map<MessageQueue, Long> offsets = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
 
-    /** What a drill has found. */
+    /** The violations and the message counts of a drill. */
     public record Report(List<String> violations, int sent, long acknowledged, int popped) {}
 
-    /**
-     * @param server running; it is left running
-     */
+    /** Creates a drill for a running server, which the drill leaves running. */
     public ModelDrill(MessageServer server, long seed) {
         this.server = server;
         random = random(seed);
@@ -79,14 +80,14 @@ public final class ModelDrill {
         return RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     }
 
-    /** Runs operations over so many kills and checks all that was promised. */
+    /** Runs the operations with the given number of kills, and checks all guarantees. */
     public Report run(int kills) {
         Map<ClientVersion, RocketClient> clients = new EnumMap<>(ClientVersion.class);
         for (ClientVersion version : ClientVersion.values()) {
             clients.put(version, version.connect(server.nameServer()));
         }
         try (Waystation own = Waystation.connect(ClientOptions.of(server.nameServer()))) {
-            List<QueueRef> queues = make(own);
+            List<QueueRef> queues = createTopicAndGroup(own);
             List<ModelSender> senders = new ArrayList<>();
             clients.forEach(
                     (version, client) ->
@@ -97,7 +98,7 @@ public final class ModelDrill {
                                             queues,
                                             random(random.nextLong()),
                                             ledger,
-                                            promises)));
+                                            expectations)));
             ModelConsumer consumer =
                     new ModelConsumer(
                             own.popConsumer(
@@ -109,11 +110,11 @@ public final class ModelDrill {
                             pops);
             Puller puller = own.puller("G-offsets-" + group);
             for (int i = 0; i < kills; i++) {
-                quiet(senders, consumer, puller);
-                killUnder(senders, consumer);
+                runSequentially(senders, consumer, puller);
+                killUnderLoad(senders, consumer);
                 checkOffsets(puller);
             }
-            quiet(senders, consumer, puller);
+            runSequentially(senders, consumer, puller);
             finish(clients.values().iterator().next(), senders, consumer);
             return new Report(
                     List.copyOf(violations),
@@ -125,38 +126,38 @@ public final class ModelDrill {
         }
     }
 
-    private List<QueueRef> make(Waystation own) {
+    private List<QueueRef> createTopicAndGroup(Waystation own) {
         int perm = QueueData.PERM_READ | QueueData.PERM_WRITE;
         TopicConfig config = new TopicConfig(topic, QUEUES, QUEUES, perm, false);
-        insist(() -> own.admin().putTopic(config));
-        insist(() -> own.admin().putGroup(new SubscriptionGroupConfig(group, RETRIES)));
-        return PlannedLoad.insist(() -> own.puller(group).queues(topic)).stream()
+        retry(() -> own.admin().putTopic(config));
+        retry(() -> own.admin().putGroup(new SubscriptionGroupConfig(group, RETRIES)));
+        return PlannedLoad.retry(() -> own.puller(group).queues(topic)).stream()
                 .map(queue -> new QueueRef(topic, queue.brokerName(), queue.queueId()))
                 .toList();
     }
 
-    /** One operation after the other. */
-    private void quiet(List<ModelSender> senders, ModelConsumer consumer, Puller puller) {
-        for (int i = 0; i < QUIET_OPERATIONS; i++) {
+    /** Runs random operations sequentially, without faults. */
+    private void runSequentially(List<ModelSender> senders, ModelConsumer consumer, Puller puller) {
+        for (int i = 0; i < SEQUENTIAL_OPERATIONS; i++) {
             switch (random.nextInt(6)) {
-                case 0, 1 -> consumer.one();
+                case 0, 1 -> consumer.popOnce();
                 case 2 -> moveOffset(puller);
-                default -> senders.get(random.nextInt(senders.size())).one();
+                default -> senders.get(random.nextInt(senders.size())).sendOne();
             }
         }
     }
 
     private void moveOffset(Puller puller) {
-        List<MessageQueue> queues = PlannedLoad.insist(() -> puller.queues(topic));
+        List<MessageQueue> queues = PlannedLoad.retry(() -> puller.queues(topic));
         MessageQueue queue = queues.get(random.nextInt(queues.size()));
-        long offset = random.nextLong(PlannedLoad.insist(() -> puller.maxOffset(queue)) + 1);
-        insist(() -> puller.commit(queue, offset));
+        long offset = random.nextLong(PlannedLoad.retry(() -> puller.maxOffset(queue)) + 1);
+        retry(() -> puller.commit(queue, offset));
         offsets.put(queue, offset);
     }
 
-    /** Of what can be done twice. */
-    private static void insist(Runnable request) {
-        PlannedLoad.insist(
+    /** Retries an idempotent request until it succeeds. */
+    private static void retry(Runnable request) {
+        PlannedLoad.retry(
                 () -> {
                     request.run();
                     return true;
@@ -166,31 +167,31 @@ public final class ModelDrill {
     private void checkOffsets(Puller puller) {
         offsets.forEach(
                 (queue, offset) -> {
-                    long found = PlannedLoad.insist(() -> puller.committed(queue)).orElse(-1);
+                    long found = PlannedLoad.retry(() -> puller.committed(queue)).orElse(-1);
                     if (found != offset) {
                         violations.add(queue + " committed at " + offset + ", is at " + found);
                     }
                 });
     }
 
-    /** SIGKILL while all work at the same time, and up again. */
-    private void killUnder(List<ModelSender> senders, ModelConsumer consumer) {
-        AtomicBoolean isOver = new AtomicBoolean();
+    /** Kills the server with SIGKILL while all clients run concurrently, and restarts it. */
+    private void killUnderLoad(List<ModelSender> senders, ModelConsumer consumer) {
+        AtomicBoolean stopped = new AtomicBoolean();
         List<Future<?>> running = new ArrayList<>();
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            senders.forEach(it -> running.add(threads.submit(() -> repeat(it::one, isOver))));
-            running.add(threads.submit(() -> repeat(consumer::one, isOver)));
+            senders.forEach(it -> running.add(threads.submit(() -> repeat(it::sendOne, stopped))));
+            running.add(threads.submit(() -> repeat(consumer::popOnce, stopped)));
             long target = ledger.acknowledgedCount() + random.nextInt(BURST_MIN, BURST_MAX);
-            await("the load goes on", () -> ledger.acknowledgedCount() >= target);
+            await("more acknowledgements", () -> ledger.acknowledgedCount() >= target);
             server.kill();
-            isOver.set(true);
+            stopped.set(true);
         }
         running.forEach(ModelDrill::join);
         server.start();
     }
 
-    private static void repeat(Runnable operation, AtomicBoolean isOver) {
-        while (!isOver.get()) {
+    private static void repeat(Runnable operation, AtomicBoolean stopped) {
+        while (!stopped.get()) {
             operation.run();
         }
     }
@@ -203,42 +204,43 @@ public final class ModelDrill {
         }
     }
 
-    // --- the end
-
     private void finish(RocketClient client, List<ModelSender> senders, ModelConsumer consumer) {
-        senders.forEach(sender -> await("a transaction is taken", sender::transaction));
-        await("all that waited", () -> promises.areKept(keys(KillDrill.readAll(client, topic))));
+        senders.forEach(sender -> await("a transaction is acknowledged", sender::transaction));
+        await(
+                "all scheduled and committed messages are visible",
+                () -> expectations.areAllVisible(keys(KillDrill.readAll(client, topic))));
         List<Received> stored = KillDrill.readAll(client, topic);
         Set<String> names = senders.stream().map(it -> it.name).collect(Collectors.toSet());
         violations.addAll(
                 new DeliveryChecker(ledger.sent(), ledger.acknowledged(), names)
                         .check(stored.stream().map(Stored::of).toList()));
-        violations.addAll(promises.check(stored));
+        violations.addAll(expectations.check(stored));
         Set<String> visible = keys(stored);
-        Set<String> bad = ModelConsumer.bad(visible);
+        Set<String> poison = ModelConsumer.poisonKeys(visible);
         await(
                 "everything is consumed or dead",
                 () -> {
-                    consumer.one(ModelConsumer.POP_MAX, POP_WAIT_MS);
+                    consumer.popOnce(ModelConsumer.POP_MAX, POP_WAIT_MS);
                     Set<String> open = pops.open(visible);
-                    open.removeAll(bad);
-                    return open.isEmpty() && dead(client).containsAll(bad);
+                    open.removeAll(poison);
+                    return open.isEmpty() && deadLetters(client).containsAll(poison);
                 });
-        // Also of those that became visible meanwhile: nothing was promised of them.
-        Set<String> wronglyDead = dead(client);
-        wronglyDead.removeIf(ModelConsumer::isBad);
+        // Any message may be checked here, including those that became visible after the topic was
+        // read.
+        Set<String> wronglyDead = deadLetters(client);
+        wronglyDead.removeIf(ModelConsumer::isPoison);
         wronglyDead.forEach(key -> violations.add("dead before its last attempt: " + key));
         violations.addAll(pops.violations());
     }
 
-    private Set<String> dead(RocketClient client) {
+    private Set<String> deadLetters(RocketClient client) {
         return keys(KillDrill.readAll(client, "%DLQ%" + group));
     }
 
     private void await(String what, BooleanSupplier condition) {
         try {
             Awaitility.await(what)
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(20))
                     .until(condition::getAsBoolean);
         } catch (ConditionTimeoutException e) {

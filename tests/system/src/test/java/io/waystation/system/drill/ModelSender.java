@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * One sender of a {@link ModelDrill}: one message after the other, of a seeded kind. One thread.
+ * A producer of a {@link ModelDrill}, which synchronously sends messages of seeded random kinds.
+ * Not thread-safe.
  */
 final class ModelSender {
     private static final int TIMEOUT_MS = 5_000;
@@ -29,7 +30,7 @@ final class ModelSender {
     private final boolean hasTimers;
     private final RandomGenerator random;
     private final Ledger ledger;
-    private final Promises promises;
+    private final DeliveryExpectations expectations;
     private final Producer producer;
     private final TransactionProducer transactions;
     private long sequence;
@@ -40,26 +41,29 @@ final class ModelSender {
             List<QueueRef> queues,
             RandomGenerator random,
             Ledger ledger,
-            Promises promises) {
+            DeliveryExpectations expectations) {
         name = "model-" + version.name();
         hasTimers = version != ClientVersion.V4_9_8;
         this.queues = queues;
         this.random = random;
         this.ledger = ledger;
-        this.promises = promises;
+        this.expectations = expectations;
         producer =
                 client.producer(ProducerOptions.of("P-" + name).retries(0).timeoutMs(TIMEOUT_MS));
         transactions =
                 client.transactionProducer("P-tx-" + name, message -> outcome(message.keys()));
     }
 
-    /** How its transaction ends, whoever asks. */
+    /**
+     * Returns the transaction outcome for a key. It is deterministic, so the send and any later
+     * check agree.
+     */
     private static Outcome outcome(String key) {
         return key.hashCode() % 2 == 0 ? Outcome.COMMIT : Outcome.ROLLBACK;
     }
 
-    /** Sends a message and notes what was promised of it. */
-    void one() {
+    /** Sends one message of a random kind and records its expected delivery. */
+    void sendOne() {
         String key = Payload.key(name, sequence);
         ledger.sending(key);
         Outgoing message = Outgoing.of(queues.getFirst().topic(), Payload.body(key)).keyed(key);
@@ -71,16 +75,17 @@ final class ModelSender {
                 case 3 -> transaction(message, Outcome.UNKNOWN);
                 default -> plain(message);
             }
-        } catch (ClientFailure noAnswer) {
-            ledger.failed(noAnswer);
+        } catch (ClientFailure failure) {
+            ledger.failed(failure);
         }
         sequence++;
     }
 
     /**
-     * Servers know a producer of transactions when it has sent.
+     * Sends a transactional message, which registers the producer with the server for transaction
+     * checks.
      *
-     * @return whether that was taken; a busy machine may give no answer in time
+     * @return false if the send failed
      */
     boolean transaction() {
         String key = Payload.key(name, sequence);
@@ -90,8 +95,8 @@ final class ModelSender {
         try {
             transaction(message, outcome(key));
             return true;
-        } catch (ClientFailure noAnswer) {
-            ledger.failed(noAnswer);
+        } catch (ClientFailure failure) {
+            ledger.failed(failure);
             return false;
         }
     }
@@ -108,7 +113,7 @@ final class ModelSender {
         long waitMs = hasTimers ? random.nextInt(TIMER_MS_MIN, TIMER_MS_MAX) : FIRST_LEVEL_MS;
         long dueMs = System.currentTimeMillis() + waitMs;
         producer.send(hasTimers ? message.deliveredAt(dueMs) : message.delayed(1));
-        promises.later(message.keys(), dueMs);
+        expectations.later(message.keys(), dueMs);
     }
 
     private void recalled(Outgoing message) {
@@ -119,17 +124,20 @@ final class ModelSender {
         long dueMs = System.currentTimeMillis() + NEVER_MS;
         String handle = producer.sendRecallable(message.deliveredAt(dueMs));
         producer.recall(message.topic(), handle);
-        promises.never(message.keys());
+        expectations.never(message.keys());
     }
 
-    /** What it says may get lost: then it is asked. */
-    private void transaction(Outgoing message, Outcome says) {
+    /**
+     * Sends a transactional message. If the reported outcome is unknown or lost, the broker
+     * resolves it by a transaction check.
+     */
+    private void transaction(Outgoing message, Outcome reported) {
         Outcome outcome = outcome(message.keys());
         if (outcome == Outcome.ROLLBACK) {
-            promises.never(message.keys());
+            expectations.never(message.keys());
         }
-        if (transactions.send(message, says).ok() && outcome == Outcome.COMMIT) {
-            promises.later(message.keys(), 0);
+        if (transactions.send(message, reported).ok() && outcome == Outcome.COMMIT) {
+            expectations.later(message.keys(), 0);
         }
     }
 }

@@ -10,7 +10,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How far a committed offset may go back; times are in seconds here, the commit interval is 5 s.
+ * Tests how far a committed offset may move back. Times are in seconds, and the commit interval is
+ * 5 s.
  */
 final class OffsetTimelineTest {
     private static final QueueRef QUEUE = new QueueRef("T", "b", 0);
@@ -54,7 +55,7 @@ final class OffsetTimelineTest {
     }
 
     @Test
-    void acceptsACommitThatWasOvertakenWhileAnAnswerTookLong() {
+    void acceptsACommitThatWasOvertakenDuringASlowResponse() {
         timeline.sample(QUEUE, nanos(1), nanos(9), 10);
         at(10, 9);
         at(11, 10);

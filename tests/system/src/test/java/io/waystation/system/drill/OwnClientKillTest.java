@@ -34,28 +34,29 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Our own producers through kill -9 of their node: they wait for it, and lose nothing. */
+/** Checks that Waystation's producers retry through a SIGKILL of their node and lose no message. */
 @Tag("full")
 @Tag("drills")
 final class OwnClientKillTest {
     private static final String TOPIC = "T-own-kill";
     private static final int KILLS = Math.max(1, Integer.getInteger("kills", 4) / 2);
     private static final int ACKNOWLEDGED_BETWEEN = 2_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Map<String, SendReceipt> receipts = new ConcurrentHashMap<>();
-    private final Set<String> givenUp = ConcurrentHashMap.newKeySet();
+    private final Set<String> failures = ConcurrentHashMap.newKeySet();
     private final List<String> ordered = new ArrayList<>();
 
     @Test
-    void losesNothingThatWasAcknowledgedAndCountsWhatItSentAgain() throws Exception {
+    void losesNoAcknowledgedMessageAndFlagsResends() throws Exception {
         try (MessageServer server =
                 ServerKind.chosen().create(ServerSettings.defaults().withoutConsole())) {
             server.start();
             try (Waystation client = Waystation.connect(ClientOptions.of(server.nameServer()))) {
                 Producer producer =
                         client.producer(
-                                ProducerOptions.group("P-own").timeoutMs(PlannedLoad.SEND_MS_MAX));
+                                ProducerOptions.group("P-own")
+                                        .timeoutMs(PlannedLoad.SEND_TIMEOUT_MS));
                 AtomicBoolean ended = new AtomicBoolean();
                 Thread many = Thread.ofPlatform().start(() -> sendMany(producer, ended));
                 Thread inOrder = Thread.ofPlatform().start(() -> sendInOrder(producer, ended));
@@ -99,32 +100,32 @@ final class OwnClientKillTest {
             receipts.put(receipt.id(), receipt);
         } else {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            // Also what is no failure of a send: it is shown at the end.
-            givenUp.add(String.valueOf(cause));
+            // Every exception is recorded, not only send failures, and fails the test at the end.
+            failures.add(String.valueOf(cause));
         }
     }
 
     private void awaitMore() {
         int target = receipts.size() + ACKNOWLEDGED_BETWEEN;
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> receipts.size() >= target);
     }
 
     private void check(Puller puller) {
-        assertEquals(Set.of(), givenUp, "a node that comes back has to be waited for");
-        Map<String, String> places = new HashMap<>();
+        assertEquals(Set.of(), failures, "sends must be retried until the node is back");
+        Map<String, String> idsByLocation = new HashMap<>();
         Map<String, Integer> copies = new HashMap<>();
         List<String> storedOrder = new ArrayList<>();
-        for (MessageQueue queue : PlannedLoad.insist(() -> puller.queues(TOPIC))) {
-            long end = PlannedLoad.insist(() -> puller.maxOffset(queue));
+        for (MessageQueue queue : PlannedLoad.retry(() -> puller.queues(TOPIC))) {
+            long end = PlannedLoad.retry(() -> puller.maxOffset(queue));
             for (long at = 0; at < end; ) {
                 long from = at;
                 PullResult result =
-                        PlannedLoad.insist(() -> puller.pull(queue, from, "*", 1_000, 0));
+                        PlannedLoad.retry(() -> puller.pull(queue, from, "*", 1_000, 0));
                 for (ReceivedMessage message : result.messages()) {
-                    places.put(queue + "@" + message.offset(), message.id());
+                    idsByLocation.put(queue + "@" + message.offset(), message.id());
                     copies.merge(message.id(), 1, Integer::sum);
                     if (message.text().startsWith("ordered")) {
                         storedOrder.add(message.id());
@@ -137,16 +138,16 @@ final class OwnClientKillTest {
                 (id, receipt) ->
                         assertEquals(
                                 id,
-                                places.get(receipt.queue() + "@" + receipt.offset()),
+                                idsByLocation.get(receipt.queue() + "@" + receipt.offset()),
                                 () -> "acknowledged, and not there: " + receipt));
-        Set<String> doubled = new HashSet<>();
-        copies.forEach((id, count) -> doubled.addAll(count > 1 ? Set.of(id) : Set.of()));
-        doubled.forEach(
+        Set<String> duplicates = new HashSet<>();
+        copies.forEach((id, count) -> duplicates.addAll(count > 1 ? Set.of(id) : Set.of()));
+        duplicates.forEach(
                 id ->
                         assertTrue(
                                 receipts.get(id) == null || receipts.get(id).resent(),
                                 () -> "stored twice, and not sent again: " + id));
-        // Copies follow at once, as their originals did: without them the order is the sender's.
+        // After duplicates from retries are removed, the stored order must equal the send order.
         assertEquals(
                 ordered, storedOrder.stream().filter(receipts::containsKey).distinct().toList());
         System.out.println(
@@ -154,7 +155,7 @@ final class OwnClientKillTest {
                         + " acknowledged, "
                         + receipts.values().stream().filter(SendReceipt::resent).count()
                         + " of them sent again, "
-                        + doubled.size()
+                        + duplicates.size()
                         + " stored twice");
     }
 }

@@ -25,15 +25,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** A producer of our client that sends one message after the other, in order. */
+/**
+ * Background load for planned operations: a Waystation producer that sends ordered messages
+ * synchronously. Must be used from one thread.
+ */
 public final class PlannedLoad implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PlannedLoad.class);
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(6);
-    private static final int MORE = 200;
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(6);
+    private static final int MESSAGES_PER_WAIT = 200;
 
-    /** Of a send that waits through all that is done to the nodes, on a busy machine. */
-    static final int SEND_MS_MAX = 300_000;
+    /** The send timeout. It is long enough for one send to outlast any operation of a test. */
+    static final int SEND_TIMEOUT_MS = 300_000;
 
     private static final int PULLED_MAX = 64;
 
@@ -46,7 +49,10 @@ public final class PlannedLoad implements AutoCloseable {
     private final AtomicInteger attemptsMax = new AtomicInteger();
     private volatile boolean ended;
 
-    /** Numbers of those that were acknowledged; of the thread until it has ended. */
+    /**
+     * The numbers of the acknowledged messages. Only the sending thread may access the list until
+     * it has terminated.
+     */
     private final List<Integer> sent = new ArrayList<>();
 
     private long longestNs;
@@ -58,7 +64,7 @@ public final class PlannedLoad implements AutoCloseable {
     public PlannedLoad(ClientOptions options, String topic) {
         this.topic = topic;
         client = Waystation.connect(options);
-        producer = client.producer(ProducerOptions.group("planned").timeoutMs(SEND_MS_MAX));
+        producer = client.producer(ProducerOptions.group("planned").timeoutMs(SEND_TIMEOUT_MS));
         thread = Thread.ofPlatform().daemon().name("load").start(this::send);
     }
 
@@ -80,19 +86,22 @@ public final class PlannedLoad implements AutoCloseable {
         }
     }
 
-    /** Until some more are acknowledged. */
+    /** Waits until 200 more messages are acknowledged. */
     public void awaitMore() {
-        int target = acknowledged.get() + MORE;
+        int target = acknowledged.get() + MESSAGES_PER_WAIT;
         long startNs = System.nanoTime();
         while (acknowledged.get() < target) {
-            if (System.nanoTime() - startNs > PATIENCE_NS) {
-                fail("the load does not go on: " + failures);
+            if (System.nanoTime() - startNs > TIMEOUT_NS) {
+                fail("the load makes no progress:" + failures);
             }
             LockSupport.parkNanos(PERIOD_NS);
         }
     }
 
-    /** Ends it: no send has failed, each is there, and in order but for copies. */
+    /**
+     * Stops the load and checks that no send failed and that all messages are stored in order,
+     * ignoring duplicates.
+     */
     public void check() throws InterruptedException {
         ended = true;
         thread.join();
@@ -103,28 +112,28 @@ public final class PlannedLoad implements AutoCloseable {
                 attemptsMax.get());
         assertEquals(List.of(), List.copyOf(failures));
         long startNs = System.nanoTime();
-        List<Integer> firsts = firsts();
-        // While an election is under way a slave is read, which learns later what is committed.
-        while (firsts.size() < sent.size() && System.nanoTime() - startNs < PATIENCE_NS) {
-            firsts = firsts();
+        List<Integer> firsts = firstOccurrences();
+        // During an election, reads go to a slave, whose commit position may lag.
+        while (firsts.size() < sent.size() && System.nanoTime() - startNs < TIMEOUT_NS) {
+            firsts = firstOccurrences();
         }
         assertEquals(sent, firsts, "each once or more, the first of each in order");
     }
 
-    private List<Integer> firsts() {
+    private List<Integer> firstOccurrences() {
         return stored(client, topic).stream().distinct().map(Integer::valueOf).toList();
     }
 
-    /** The texts of all that a topic holds, queue by queue. */
+    /** Returns the bodies of all messages in a topic, queue by queue. */
     static List<String> stored(Waystation client, String topic) {
         Puller puller = client.puller("planned-reader");
         List<String> texts = new ArrayList<>();
-        for (MessageQueue queue : insist(() -> puller.queues(topic))) {
-            long end = insist(() -> puller.maxOffset(queue));
-            long at = insist(() -> puller.minOffset(queue));
+        for (MessageQueue queue : retry(() -> puller.queues(topic))) {
+            long end = retry(() -> puller.maxOffset(queue));
+            long at = retry(() -> puller.minOffset(queue));
             while (at < end) {
                 long from = at;
-                var pulled = insist(() -> puller.pull(queue, from, "*", PULLED_MAX, 0));
+                var pulled = retry(() -> puller.pull(queue, from, "*", PULLED_MAX, 0));
                 pulled.messages().stream().map(ReceivedMessage::text).forEach(texts::add);
                 at = pulled.nextOffset();
             }
@@ -132,15 +141,15 @@ public final class PlannedLoad implements AutoCloseable {
         return texts;
     }
 
-    /** Asks again where a busy machine gave no answer in time. */
-    static <T> T insist(Supplier<T> question) {
+    /** Retries a request until it succeeds or the timeout expires. */
+    static <T> T retry(Supplier<T> request) {
         long startNs = System.nanoTime();
         while (true) {
             try {
-                return question.get();
-            } catch (WaystationException noAnswer) {
-                if (System.nanoTime() - startNs > PATIENCE_NS) {
-                    throw noAnswer;
+                return request.get();
+            } catch (WaystationException failure) {
+                if (System.nanoTime() - startNs > TIMEOUT_NS) {
+                    throw failure;
                 }
                 LockSupport.parkNanos(PERIOD_NS);
             }

@@ -33,8 +33,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What an operator does to a cluster that works: three nodes, one group, strategy sync, under the
- * load of our client. No send fails, nothing is lost, order is kept.
+ * Tests planned operations on a healthy cluster of three nodes with one {@code sync} group, under
+ * load from Waystation's client. No send may fail, and no message may be lost or reordered.
  */
 @DisabledIfSystemProperty(
         named = "server",
@@ -50,10 +50,10 @@ final class PlannedOperationsTest {
 
     private final ThreeNodes nodes = new ThreeNodes("sync", Map.of());
 
-    /** Node through which the commands go. */
+    /** The node that receives the commands. */
     private String console = "n1";
 
-    /** Whom the last preview was about. */
+    /** The node that the last preview selected. */
     private String candidate = "";
 
     @BeforeAll
@@ -73,7 +73,7 @@ final class PlannedOperationsTest {
                 load.awaitMore();
                 nodes.await("a hand-over is possible", this::isHandOverPossible);
                 String to = candidate;
-                // Again when it did not come about, which a busy machine can cause.
+                // The hand-over is retried until it succeeds.
                 nodes.await(
                         to + " is master",
                         () -> {
@@ -97,11 +97,12 @@ final class PlannedOperationsTest {
     }
 
     /**
-     * RocketMQ's ask for routes every half minute; these would not again before the test is over.
+     * RocketMQ clients normally refresh routes every 30 s. These refresh once an hour, so they keep
+     * the old master's address.
      */
     @ParameterizedTest
     @EnumSource(ClientVersion.class)
-    void clientsThatKnowTheOldMasterOnlySendOn(ClientVersion version) throws Exception {
+    void clientsWithAStaleRouteKeepSendingAfterAHandOver(ClientVersion version) throws Exception {
         String topic = "known-" + version.name();
         try (RocketClient client = version.connect(nodes.cluster().nameServers())) {
             Producer producer = client.producer(ProducerOptions.of(topic).pollMs(POLL_MS));
@@ -113,7 +114,7 @@ final class PlannedOperationsTest {
                         Outcome unused = waystation("node", "hand-over", before);
                         return !group().path("master").asText().equals(before);
                     });
-            nodes.await("sends go on", () -> isSent(producer, topic));
+            nodes.await("sends resume", () -> isSent(producer, topic));
         }
     }
 
@@ -125,19 +126,19 @@ final class PlannedOperationsTest {
         }
     }
 
-    /** As the preview says; a busy machine may elect another meanwhile. */
+    /** Returns whether the preview allows a hand-over from the current master. */
     private boolean isHandOverPossible() throws Exception {
         String from = group().path("master").asText();
         if (from.isEmpty()) {
             return false;
         }
         candidate = other(from);
-        Outcome told =
+        Outcome outcome =
                 waystation("broker-group", "hand-over", GROUP, candidate, "--dry-run", "--json");
-        if (told.code() != 0) {
+        if (outcome.code() != 0) {
             return false;
         }
-        JsonNode preview = ThreeNodes.JSON.readTree(told.out()).get(0);
+        JsonNode preview = ThreeNodes.JSON.readTree(outcome.out()).get(0);
         return preview.path("from").asText().equals(from)
                 && preview.path("obstacle").asText().isEmpty();
     }
@@ -173,14 +174,14 @@ final class PlannedOperationsTest {
         awaitInSync();
     }
 
-    /** As the preview says; a busy machine may elect another meanwhile. */
+    /** Returns whether the preview allows draining the current master. */
     private boolean isDrainPossible() throws Exception {
         candidate = group().path("master").asText();
-        Outcome told = waystation("node", "drain", candidate, "--dry-run", "--json");
-        if (told.code() != 0) {
+        Outcome outcome = waystation("node", "drain", candidate, "--dry-run", "--json");
+        if (outcome.code() != 0) {
             return false;
         }
-        JsonNode planned = ThreeNodes.JSON.readTree(told.out());
+        JsonNode planned = ThreeNodes.JSON.readTree(outcome.out());
         return planned.size() == 1 && planned.get(0).path("from").asText().equals(candidate);
     }
 
@@ -194,7 +195,7 @@ final class PlannedOperationsTest {
         return candidate;
     }
 
-    /** Again while no voter leads, which a busy machine can cause. */
+    /** Drains or undrains the node, and retries until that succeeds. */
     private void awaitDrained(boolean isWanted, String node) throws Exception {
         nodes.await(
                 node + (isWanted ? " is drained" : " is no longer drained"),
@@ -235,13 +236,13 @@ final class PlannedOperationsTest {
             load.awaitMore();
             awaitMember(true, removed);
             awaitInSync();
-            assertTrue(Files.exists(groups.resolve(GROUP)), "it began anew");
+            assertTrue(Files.exists(groups.resolve(GROUP)), "the replica was created again");
             load.awaitMore();
             load.check();
         }
     }
 
-    /** Again when it did not come about, which a busy machine can cause. */
+    /** Adds or removes the node's replica, and retries until that succeeds. */
     private void awaitMember(boolean isWanted, String node) throws Exception {
         nodes.await(
                 node + (isWanted ? " is a member" : " is no member"),
@@ -265,7 +266,7 @@ final class PlannedOperationsTest {
         }
     }
 
-    /** Again while no voter leads, which a busy machine can cause. */
+    /** Sets the strategy, and retries until every replica has applied it. */
     private void awaitStrategy(String wanted) throws Exception {
         nodes.await(
                 "every replica goes by " + wanted,
@@ -288,7 +289,7 @@ final class PlannedOperationsTest {
         try (PlannedLoad load = load("restarted")) {
             load.awaitMore();
             String before = group().path("term").asText();
-            // Again when a busy machine left a master no time to: then it has just stopped.
+            // The restart is repeated if no master had time to hand over.
             nodes.await(
                     "a master hands over before it stops",
                     () -> {
@@ -312,18 +313,18 @@ final class PlannedOperationsTest {
     }
 
     @Test
-    void whoeverCannotTakeOverIsRefusedWithTheReason() throws Exception {
+    void anIneligibleHandOverIsRefusedWithTheReason() throws Exception {
         awaitInSync();
         String master = master();
         console = master;
         handOverIsRefused(master + " is master of g1 already", GROUP, master);
         handOverIsRefused("n9 cannot become master of g1: it has no replica", GROUP, "n9");
         handOverIsRefused("There is no broker group g9", "g9", master);
-        String gone = other(master);
-        nodes.cluster().kill(gone);
-        nodes.await(gone + " has left the in-sync set", () -> group().path("inSync").size() == 2);
-        handOverIsRefused(gone + " cannot become master of g1: it is not in sync", GROUP, gone);
-        nodes.cluster().restart(gone, ThreeNodes.LIMIT);
+        String killed = other(master);
+        nodes.cluster().kill(killed);
+        nodes.await(killed + " has left the in-sync set", () -> group().path("inSync").size() == 2);
+        handOverIsRefused(killed + " cannot become master of g1: it is not in sync", GROUP, killed);
+        nodes.cluster().restart(killed, ThreeNodes.LIMIT);
         awaitInSync();
     }
 
@@ -331,7 +332,7 @@ final class PlannedOperationsTest {
         refused(why, "broker-group", "hand-over", group, node);
     }
 
-    /** With this reason, once the controller has whoever leads it. */
+    /** Repeats a command until it is refused with the given reason. */
     private void refused(String why, String... command) throws Exception {
         nodes.await(
                 "refused: " + why,
@@ -345,7 +346,7 @@ final class PlannedOperationsTest {
         return ask("broker-group", "list").get(0);
     }
 
-    /** A busy machine elects now and then. */
+    /** Waits until the group has a master and returns its node. */
     private String master() throws Exception {
         String[] master = {""};
         nodes.await(

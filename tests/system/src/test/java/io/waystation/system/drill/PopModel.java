@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * What a group by POP has been told of each message, and what it may see next: nothing that it has
- * acknowledged, nothing whose time is not over, each time as one more attempt, and nothing past the
- * limit of attempts. Thread-safe.
+ * Tracks the POP state of each message and reports illegal deliveries: of an acknowledged message,
+ * before the invisible time has expired, without a higher attempt number, or beyond the attempt
+ * limit. Thread-safe.
  */
 final class PopModel {
     private final int attemptsMax;
@@ -19,7 +19,10 @@ final class PopModel {
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
 
     /**
-     * @param isCertain false: a request about it got no answer, so both may be true
+     * The last known state of a message.
+     *
+     * @param isCertain false if a request for the message got no response, so it may or may not
+     *     have taken effect
      */
     private record State(
             int attempt, long invisibleUntilMs, boolean isSettled, boolean isCertain) {}
@@ -28,7 +31,7 @@ final class PopModel {
         this.attemptsMax = attemptsMax;
     }
 
-    /** It was given to the group. */
+    /** Records a delivery and checks it against the message's previous state. */
     synchronized void popped(String key, int attempt, long popTimeMs, long invisibleUntilMs) {
         State before = states.put(key, new State(attempt, invisibleUntilMs, false, true));
         if (attempt > attemptsMax) {
@@ -50,17 +53,20 @@ final class PopModel {
         states.computeIfPresent(key, (k, it) -> new State(it.attempt, 0, true, true));
     }
 
-    /** Its time was changed. */
+    /** Records a change of the message's invisible time. */
     synchronized void invisible(String key, long untilMs) {
         states.computeIfPresent(key, (k, it) -> new State(it.attempt, untilMs, false, true));
     }
 
-    /** A request about it got no answer. */
+    /** Records that a request for the message got no response. */
     synchronized void uncertain(String key) {
         states.computeIfPresent(key, (k, it) -> new State(it.attempt, 0, it.isSettled, false));
     }
 
-    /** A request about it was refused: its receipt is not known any more. */
+    /**
+     * Records that the broker rejected the message's receipt, which is legal only after the
+     * invisible time has expired.
+     */
     synchronized void refused(String key, long nowMs) {
         State state = states.get(key);
         if (state != null && state.isCertain && nowMs < state.invisibleUntilMs) {
@@ -72,7 +78,9 @@ final class PopModel {
         }
     }
 
-    /** Of these messages those that the group is not done with, for all that is known. */
+    /**
+     * Returns those of the given keys that were never delivered or are known to be unacknowledged.
+     */
     synchronized Set<String> open(Set<String> keys) {
         Set<String> open = new HashSet<>();
         for (String key : keys) {

@@ -44,8 +44,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Three nodes with strategy async: a master acknowledges alone, dies, and comes back when another
- * has taken its place. What it had alone is listed, exported and stored again by commands.
+ * Tests the {@code quarantine} commands on three {@code async} nodes. A master acknowledges
+ * unreplicated messages, is killed, and returns after a failover; its truncated tail is then
+ * listed, exported and republished.
  */
 @DisabledIfSystemProperty(
         named = "server",
@@ -55,20 +56,26 @@ import java.util.stream.Stream;
 @Tag("recovery")
 final class QuarantineCommandTest {
     private static final String TOPIC = "Divergent";
-    private static final Duration LIMIT = ThreeNodes.LIMIT;
-    private static final int FOR_ALL = 50;
+    private static final Duration TIMEOUT = ThreeNodes.LIMIT;
+    private static final int REPLICATED_MESSAGES = 50;
     private static final int ROUNDS_MAX = 10;
-    private static final Duration REFUSED = Duration.ofSeconds(3);
+    private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(3);
     private static final int PULLED_MAX = 32;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Long after a slow replica has left the set. */
+    /**
+     * The timeout for a commit, well above the time after which a slow replica leaves the in-sync
+     * set.
+     */
     private static final Duration COMMITTED = Duration.ofSeconds(40);
 
-    /** A slow machine does not put a replica out of the set. */
+    /**
+     * The cluster allows a long replication lag, so that a slow machine does not shrink the in-sync
+     * set.
+     */
     private final ThreeNodes nodes = new ThreeNodes("async", Map.of("broker.inSyncLagMs", "10000"));
 
-    /** Bodies. */
+    /** The bodies of all acknowledged messages. */
     private final Set<String> acknowledged = new HashSet<>();
 
     private int sent;
@@ -83,7 +90,7 @@ final class QuarantineCommandTest {
         nodes.close();
     }
 
-    /** What a replica had to cut off, and the bodies that were exported of it. */
+    /** A quarantined log tail, with the message bodies from its export. */
     private record Tail(String node, JsonNode row, List<String> bodies) {
         String id() {
             return row.path("id").asText();
@@ -91,13 +98,13 @@ final class QuarantineCommandTest {
     }
 
     @Test
-    void whatAnOldMasterHadAloneIsListedExportedAndStoredAgainOnce() throws Exception {
-        loseSome();
+    void anUnreplicatedTailIsListedExportedAndRepublishedOnce() throws Exception {
+        loseMessages();
         Map<String, Integer> before = read();
         Set<String> lost = lost(before);
         assertFalse(lost.isEmpty(), "a master acknowledges while its lease holds");
 
-        Tail tail = keptOf(lost);
+        Tail tail = tailContaining(lost);
         assertEquals("g1", tail.row().path("group").asText());
         assertEquals("[\"" + TOPIC + "\"]", tail.row().path("topics").toString());
         assertNotEquals(tail.row().path("term"), tail.row().path("cutByTerm"));
@@ -114,57 +121,60 @@ final class QuarantineCommandTest {
         assertEquals(Map.of("stored already", messages), results(tail));
         assertOnce(all);
 
-        assertSays(2, "--yes", waystation(tail.node(), "remove", tail.id()));
+        assertFails(2, "--yes", waystation(tail.node(), "remove", tail.id()));
         remove(tail);
         awaitSays("no quarantined tail", tail.node(), "republish", tail.id());
         checkAudit(tail);
     }
 
-    /** The same on each node. */
+    /** Checks that every node's election history reports the tail's truncation. */
     private void checkHistory(Tail tail) throws Exception {
         String term = tail.row().path("cutByTerm").asText();
         for (String node : ThreeNodes.NAMES) {
-            JsonNode told = null;
+            JsonNode election = null;
             for (JsonNode change : nodes.ask(node, "broker-group", "history", "g1")) {
-                told = change.path("term").asText().equals(term) ? change : told;
+                election = change.path("term").asText().equals(term) ? change : election;
             }
-            assertNotNull(told, () -> "term " + term + " in the history that " + node + " shows");
-            String cutOff = told.path("cutOff").toString();
+            assertNotNull(
+                    election, () -> "term " + term + " in the history that " + node + " shows");
+            String cutOff = election.path("cutOff").toString();
             assertTrue(
                     cutOff.contains(tail.node() + "=" + tail.row().path("messages").asInt()),
                     cutOff);
         }
     }
 
-    /** A master acknowledges alone and is replaced; again, where a busy machine let it not. */
-    private void loseSome() throws Exception {
+    /**
+     * Fails over from a master with unreplicated messages, and repeats that until a message is
+     * lost.
+     */
+    private void loseMessages() throws Exception {
         for (int round = 0; round < ROUNDS_MAX && (round == 0 || lost(read()).isEmpty()); round++) {
             String old = nodes.master();
-            sendUntilItIsAlone(old);
-            takeOver(old);
+            sendWhileKillingSlaves(old);
+            failOver(old);
         }
     }
 
     /**
-     * A tail with some of the messages that were lost; each of them is in one. On a busy machine
-     * more than one master can have been replaced.
+     * Checks that every lost message is quarantined, and returns the first tail that contains any.
      */
-    private Tail keptOf(Set<String> lost) throws Exception {
+    private Tail tailContaining(Set<String> lost) throws Exception {
         List<Tail> tails = new ArrayList<>();
-        Set<String> kept = new HashSet<>();
+        Set<String> quarantined = new HashSet<>();
         for (String node : ThreeNodes.NAMES) {
-            for (JsonNode row : ask(node, "list")) {
+            for (JsonNode row : query(node, "list")) {
                 if (!row.path("node").asText().equals(node)) {
                     continue;
                 }
                 Tail tail = new Tail(node, row, export(node, row.path("id").asText()));
-                kept.addAll(tail.bodies());
+                quarantined.addAll(tail.bodies());
                 if (!Collections.disjoint(tail.bodies(), lost)) {
                     tails.add(tail);
                 }
             }
         }
-        assertTrue(kept.containsAll(lost), () -> lost + " in " + kept);
+        assertTrue(quarantined.containsAll(lost), () -> lost + " in " + quarantined);
         return tails.getFirst();
     }
 
@@ -174,25 +184,28 @@ final class QuarantineCommandTest {
         return lost;
     }
 
-    /** Sends all the time while the others die, until nothing is acknowledged any more. */
-    private void sendUntilItIsAlone(String master) throws Exception {
+    /**
+     * Keeps sending while the slaves are killed, until the master stops acknowledging. Then kills
+     * the master.
+     */
+    private void sendWhileKillingSlaves(String master) throws Exception {
         try (Waystation client = nodes.connect()) {
-            try (Producer producer = producer(client, LIMIT)) {
-                // What can be read every replica has.
-                await().atMost(LIMIT)
+            try (Producer producer = producer(client, TIMEOUT)) {
+                // A readable message is committed, so every replica has it.
+                await().atMost(TIMEOUT)
                         .until(
                                 () -> {
-                                    for (int i = 0; i < FOR_ALL; i++) {
+                                    for (int i = 0; i < REPLICATED_MESSAGES; i++) {
                                         isSent(producer);
                                     }
-                                    return read().size() >= FOR_ALL;
+                                    return read().size() >= REPLICATED_MESSAGES;
                                 });
             }
             Thread kill =
                     Thread.ofPlatform().start(() -> others(master).forEach(nodes.cluster()::kill));
-            try (Producer producer = producer(client, REFUSED)) {
+            try (Producer producer = producer(client, REFUSAL_TIMEOUT)) {
                 while (isSent(producer) || kill.isAlive()) {
-                    // Until it is refused when they are dead.
+                    // Send until the slaves are dead and the master refuses.
                 }
             }
             kill.join();
@@ -200,7 +213,7 @@ final class QuarantineCommandTest {
         nodes.cluster().kill(master);
     }
 
-    /** Sends nothing twice. */
+    /** Returns a producer that never resends a message whose outcome is unknown. */
     private static Producer producer(Waystation client, Duration limit) {
         int limitMs = (int) limit.toMillis();
         return client.producer(
@@ -224,31 +237,40 @@ final class QuarantineCommandTest {
         return ThreeNodes.NAMES.stream().filter(node -> !node.equals(master)).toList();
     }
 
-    /** The others elect one of them; then the old master comes back. */
-    private void takeOver(String old) {
+    /**
+     * Starts the other nodes, waits until they have elected a master, and restarts the old master.
+     */
+    private void failOver(String old) {
         LocalCluster cluster = nodes.cluster();
-        cluster.start(others(old), LIMIT);
-        cluster.awaitMasters(LIMIT);
-        cluster.start(List.of(old), LIMIT);
-        cluster.awaitInSync(LIMIT);
+        cluster.start(others(old), TIMEOUT);
+        cluster.awaitMasters(TIMEOUT);
+        cluster.start(List.of(old), TIMEOUT);
+        cluster.awaitInSync(TIMEOUT);
     }
 
     private void assertOnce(Set<String> bodies) {
-        Map<String, Integer> there = read(bodies);
-        assertEquals(bodies, there.keySet());
-        assertEquals(Set.of(1), new HashSet<>(there.values()), there::toString);
+        Map<String, Integer> copies = read(bodies);
+        assertEquals(bodies, copies.keySet());
+        assertEquals(Set.of(1), new HashSet<>(copies.values()), copies::toString);
     }
 
-    /** How often each body is there, once all of these are. */
+    /**
+     * Waits until all the given bodies are readable, and returns the number of copies of each
+     * stored body.
+     */
     private Map<String, Integer> read(Set<String> bodies) {
-        return await().atMost(LIMIT).until(this::read, there -> there.keySet().containsAll(bodies));
+        return await().atMost(TIMEOUT)
+                .until(this::read, copies -> copies.keySet().containsAll(bodies));
     }
 
-    /** How often each body is there; again where a busy machine gives no answer. */
+    /**
+     * Returns the number of copies of each stored body. Retries failed reads, which are possible
+     * after a failover.
+     */
     private Map<String, Integer> read() {
-        return await().atMost(LIMIT)
+        return await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(WaystationException.class)
-                .until(this::readOnce, there -> true);
+                .until(this::readOnce, copies -> true);
     }
 
     private Map<String, Integer> readOnce() {
@@ -270,11 +292,11 @@ final class QuarantineCommandTest {
         return bodies;
     }
 
-    /** Bodies. */
+    /** Exports a tail and returns its message bodies. */
     private List<String> export(String node, String id) throws Exception {
-        // A folder for each try: half an export may be in it.
+        // Each attempt needs a new directory, because a failed one may leave a partial export.
         Outcome outcome =
-                await().atMost(LIMIT)
+                await().atMost(TIMEOUT)
                         .until(
                                 () -> {
                                     Path out =
@@ -293,13 +315,13 @@ final class QuarantineCommandTest {
             bodies.add(new String(body, StandardCharsets.UTF_8));
         }
         String used = String.valueOf(file.getParent());
-        assertSays(1, "is not empty", waystation(node, "export", id, "--out", used));
+        assertFails(1, "is not empty", waystation(node, "export", id, "--out", used));
         return bodies;
     }
 
-    /** Again while the group has no master, which a busy machine can cause, or loses it again. */
+    /** Republishes the tail, and retries until all the given bodies are readable. */
     private void republish(Tail tail, Set<String> all) {
-        await().atMost(LIMIT)
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 waystation(tail.node(), "republish", tail.id()).code() == 0
@@ -307,8 +329,8 @@ final class QuarantineCommandTest {
     }
 
     /**
-     * Whether these can be read once no slow replica holds the commit back any more: a message that
-     * is not committed yet would not be found, and stored twice.
+     * Returns whether the bodies become readable within the commit timeout. Republishing earlier
+     * would duplicate uncommitted messages.
      */
     private boolean isKept(Set<String> bodies) {
         long startNs = System.nanoTime();
@@ -320,23 +342,23 @@ final class QuarantineCommandTest {
         return true;
     }
 
-    /** Again until it is gone: a busy machine may give no answer. */
+    /** Removes the tail, and retries until it is no longer listed. */
     private void remove(Tail tail) {
-        await().atMost(LIMIT)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> {
                             Outcome unused = waystation(tail.node(), "remove", tail.id(), "--yes");
-                            return ask(tail.node(), "list").findValuesAsText("id").stream()
+                            return query(tail.node(), "list").findValuesAsText("id").stream()
                                     .noneMatch(tail.id()::equals);
                         });
     }
 
-    /** How many messages had each result. */
+    /** Runs {@code quarantine republish} and returns the number of messages for each result. */
     private Map<String, Integer> results(Tail tail, String... more) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("republish", tail.id()));
         arguments.addAll(List.of(more));
         Map<String, Integer> results = new TreeMap<>();
-        for (JsonNode row : ask(tail.node(), arguments.toArray(String[]::new))) {
+        for (JsonNode row : query(tail.node(), arguments.toArray(String[]::new))) {
             assertEquals(TOPIC, row.path("topic").asText());
             results.put(row.path("result").asText(), row.path("messages").asInt());
         }
@@ -357,7 +379,7 @@ final class QuarantineCommandTest {
         return objects.get(0);
     }
 
-    private JsonNode ask(String node, String... arguments) throws Exception {
+    private JsonNode query(String node, String... arguments) throws Exception {
         return nodes.ask(node, command(arguments));
     }
 
@@ -369,15 +391,15 @@ final class QuarantineCommandTest {
         return Stream.concat(Stream.of("quarantine"), Stream.of(arguments)).toArray(String[]::new);
     }
 
-    /** Refused with this reason; again where a busy machine gives another, or none. */
+    /** Repeats a command until it is refused with the given reason. */
     private void awaitSays(String why, String node, String... arguments) {
         Outcome outcome =
-                await().atMost(LIMIT)
+                await().atMost(TIMEOUT)
                         .until(() -> waystation(node, arguments), it -> it.err().contains(why));
         assertEquals(1, outcome.code(), outcome::toString);
     }
 
-    private static void assertSays(int code, String what, Outcome outcome) {
+    private static void assertFails(int code, String what, Outcome outcome) {
         assertEquals(code, outcome.code(), outcome::toString);
         assertTrue(outcome.err().contains(what), outcome::err);
     }

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What an operator does to a cluster whose group replicates by strategy raft, under the load of our
- * client. No send fails, nothing is lost, order is kept.
+ * Tests planned operations on a {@code raft} group under load from Waystation's client. No send may
+ * fail, and no message may be lost or reordered.
  */
 @DisabledIfSystemProperty(
         named = "server",
@@ -58,14 +58,14 @@ final class RaftOperationsTest {
                     () -> Files.isDirectory(groups.resolve(GROUP + ".removed-1")));
             load.awaitMore();
             awaitMember(true, removed, console);
-            assertTrue(Files.exists(groups.resolve(GROUP)), "it began anew");
+            assertTrue(Files.exists(groups.resolve(GROUP)), "the replica was created again");
             awaitInSync(console);
             load.awaitMore();
             load.check();
         }
     }
 
-    /** Again when it did not come about in time, which a busy machine can cause. */
+    /** Adds or removes the node's replica, and retries until that succeeds. */
     private void awaitMember(boolean isWanted, String node, String console) throws Exception {
         String command = isWanted ? "add-replica" : "remove-replica";
         nodes.await(

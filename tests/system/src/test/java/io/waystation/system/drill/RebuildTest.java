@@ -37,7 +37,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * A disk is lost and replaced by an empty one, when the log no longer reaches back to its start.
+ * Tests the rebuild of a replica with an empty disk after retention has deleted the start of the
+ * log.
  */
 @DisabledIfSystemProperty(
         named = "server",
@@ -47,14 +48,20 @@ import java.util.stream.Stream;
 @Tag("recovery")
 final class RebuildTest {
     private static final String TOPIC = "Rebuilt";
-    private static final Duration LIMIT = ThreeNodes.LIMIT;
+    private static final Duration TIMEOUT = ThreeNodes.LIMIT;
     private static final int LARGE_BYTES = 64 << 10;
-    private static final int SOME = 50;
+    private static final int MESSAGES_PER_WAIT = 50;
 
-    /** So few are sent that the log reaches back to the first of them all the time. */
+    /**
+     * The pause between sends. It keeps the volume so low that retention deletes none of the
+     * messages that the test verifies.
+     */
     private static final int PAUSE_MS = 25;
 
-    /** Small files, so that old ones go soon; and whoever lags may still become master. */
+    /**
+     * The cluster uses small segments and a small retention limit, so that old segments are deleted
+     * soon.
+     */
     private final ThreeNodes nodes =
             new ThreeNodes(
                     "sync",
@@ -71,7 +78,7 @@ final class RebuildTest {
     }
 
     @Test
-    void aReplicaWithAnEmptyDiskIsRebuiltWhileSendsGoOn() throws Exception {
+    void aReplicaWithAnEmptyDiskIsRebuiltUnderLoad() throws Exception {
         LocalCluster cluster = nodes.cluster();
         String master = nodes.master();
         String lost =
@@ -82,13 +89,13 @@ final class RebuildTest {
         cluster.kill(lost);
         try (Waystation client =
                 Waystation.connect(ClientOptions.of(cluster.nameServers()).routeRefreshMs(500))) {
-            sendUntilTheStartIsGone(client, lost);
+            sendUntilOldestSegmentIsDeleted(client, lost);
             delete(data(lost));
-            try (Sending sending = new Sending(client, 0, PAUSE_MS)) {
+            try (BackgroundProducer sending = new BackgroundProducer(client, 0, PAUSE_MS)) {
                 sending.awaitMore();
-                cluster.restart(lost, LIMIT);
+                cluster.restart(lost, TIMEOUT);
                 awaitTrue(() -> isLogged(lost, "Rebuilding the replica of group"));
-                cluster.awaitInSync(LIMIT);
+                cluster.awaitInSync(TIMEOUT);
                 sending.awaitMore();
                 cluster.kill(nodes.master());
                 sending.awaitMore();
@@ -99,10 +106,11 @@ final class RebuildTest {
         }
     }
 
-    /** The oldest part of the log is on no disk of those nodes that run. */
-    private void sendUntilTheStartIsGone(Waystation client, String killed) throws Exception {
+    /** Sends until retention has deleted the oldest segment on every running node. */
+    private void sendUntilOldestSegmentIsDeleted(Waystation client, String killed)
+            throws Exception {
         Set<Path> oldest = new HashSet<>();
-        try (Sending sending = new Sending(client, LARGE_BYTES, 0)) {
+        try (BackgroundProducer sending = new BackgroundProducer(client, LARGE_BYTES, 0)) {
             sending.awaitMore();
             for (String node : ThreeNodes.NAMES) {
                 if (!node.equals(killed)) {
@@ -115,19 +123,22 @@ final class RebuildTest {
     }
 
     private Path oldestSegment(String node) {
-        return await().atMost(LIMIT)
+        return await().atMost(TIMEOUT)
                 .until(() -> segments(node), segments -> !segments.isEmpty())
                 .getFirst();
     }
 
-    /** Oldest first; what was received is for a moment in the journal alone. */
+    /**
+     * Returns a node's segment files, oldest first. The list may be empty while new messages are
+     * only in the journal.
+     */
     private List<Path> segments(String node) throws IOException {
         try (Stream<Path> segments = Files.list(data(node).resolve("segments"))) {
             return segments.sorted().toList();
         }
     }
 
-    /** Of its replica; the node's name is also the folder of its home. */
+    /** Returns the data directory of the node's replica. */
     private Path data(String node) {
         return nodes.home(node).resolve("data").resolve("groups").resolve("g1");
     }
@@ -152,13 +163,13 @@ final class RebuildTest {
     }
 
     /**
-     * What was acknowledged is where it was said to be; a slave, which is read while an election is
-     * under way, has it a little later.
+     * Checks that each message is readable at its acknowledged offset. This polls because during an
+     * election reads go to a slave, which may lag.
      */
     private static void assertReadable(Waystation client, List<SendReceipt> receipts) {
         Puller puller = client.puller("Readers");
         List<SendReceipt> lost = new ArrayList<>(receipts);
-        await().atMost(LIMIT)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () -> {
                             lost.removeIf(receipt -> isReadable(puller, receipt));
@@ -168,29 +179,29 @@ final class RebuildTest {
 
     private static boolean isReadable(Puller puller, SendReceipt receipt) {
         PullResult result =
-                PlannedLoad.insist(() -> puller.pull(receipt.queue(), receipt.offset(), "*", 1, 0));
+                PlannedLoad.retry(() -> puller.pull(receipt.queue(), receipt.offset(), "*", 1, 0));
         return !result.messages().isEmpty()
                 && result.messages().getFirst().id().equals(receipt.id());
     }
 
     private static void awaitTrue(Callable<Boolean> condition) {
-        await().atMost(LIMIT).pollInterval(Duration.ofMillis(200)).until(condition);
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(200)).until(condition);
     }
 
-    /** Sends one message after the other until it is told to end. */
-    private static final class Sending implements AutoCloseable {
+    /** Sends messages synchronously on a background thread until it is stopped. */
+    private static final class BackgroundProducer implements AutoCloseable {
         private final Producer producer;
         private final byte[] body;
         private final int pauseMs;
         private final Thread thread;
         private final List<SendReceipt> receipts = new ArrayList<>();
         private final List<String> failures = new ArrayList<>();
-        private volatile boolean isOver;
+        private volatile boolean stopped;
 
-        Sending(Waystation client, int bytes, int pauseMs) {
+        BackgroundProducer(Waystation client, int bytes, int pauseMs) {
             this.pauseMs = pauseMs;
             ProducerOptions options =
-                    ProducerOptions.group("Senders").timeoutMs((int) LIMIT.toMillis());
+                    ProducerOptions.group("Senders").timeoutMs((int) TIMEOUT.toMillis());
             producer = client.producer(options);
             body = new byte[bytes + 1];
             new Random(bytes).nextBytes(body);
@@ -198,7 +209,7 @@ final class RebuildTest {
         }
 
         private void send() {
-            while (!isOver) {
+            while (!stopped) {
                 try {
                     SendReceipt receipt = producer.send(Message.of(TOPIC, body));
                     synchronized (this) {
@@ -215,7 +226,7 @@ final class RebuildTest {
 
         void awaitMore() {
             int before = receipts().size();
-            awaitTrue(() -> receipts().size() >= before + SOME);
+            awaitTrue(() -> receipts().size() >= before + MESSAGES_PER_WAIT);
         }
 
         synchronized List<SendReceipt> receipts() {
@@ -227,7 +238,7 @@ final class RebuildTest {
         }
 
         void end() throws InterruptedException {
-            isOver = true;
+            stopped = true;
             thread.join();
         }
 

@@ -64,7 +64,10 @@ final class RepairAndUpgradeTest {
         }
     }
 
-    /** The first attempt stops at n2, which cannot start. */
+    /**
+     * Upgrades the cluster in two attempts. The first must stop at n2, which has an invalid setting
+     * and cannot start.
+     */
     private void upgrade(LocalCluster cluster) throws Exception {
         for (String version : List.of("1.1", "1.2", "2.0")) {
             install(version);

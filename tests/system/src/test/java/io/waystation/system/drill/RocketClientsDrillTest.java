@@ -29,9 +29,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Unmodified RocketMQ clients in the load of a drill, beside our own: one that asks for routes each
- * second, and one with its own 30 s. The report says how long each was without an acknowledged
- * send.
+ * Adds two unmodified RocketMQ producers to a drill's load: one refreshes routes every second, the
+ * other at the default 30 s. The report shows how long each had no acknowledged send.
  */
 @DisabledIfSystemProperty(
         named = "server",
@@ -41,13 +40,15 @@ import java.util.Map;
 @Tag("drills")
 final class RocketClientsDrillTest {
     private static final int RATE = 400;
-    private static final Duration LIMIT = Duration.ofHours(1);
+    private static final Duration DRILL_TIMEOUT = Duration.ofHours(1);
 
-    /** As a client has it by itself, with two more tries. */
+    /**
+     * The RocketMQ client's default send timeout, which covers the first attempt and two retries.
+     */
     private static final int TIMEOUT_MS = 3_000;
 
     @Test
-    void nothingThatTheyWereAnsweredIsLost() {
+    void noMessageAcknowledgedToRocketMqClientsIsLost() {
         ClusterPlan plan =
                 new ClusterPlan(
                         3,
@@ -60,7 +61,12 @@ final class RocketClientsDrillTest {
                         .toList();
         DrillOptions options =
                 new DrillOptions(
-                        plan, faults, Integer.getInteger("drill.rounds", 1), 1, RATE, LIMIT);
+                        plan,
+                        faults,
+                        Integer.getInteger("drill.rounds", 1),
+                        1,
+                        RATE,
+                        DRILL_TIMEOUT);
         LocalCluster cluster =
                 LocalCluster.create(
                         ServerKind.WAYSTATION.emptyFolder(),

@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The sample of {@code plugins/sample-strategy}, as this build has made it, in a node that runs: it
- * is waited for, dropped in, replaced, made to hold, taken away and put back under load.
+ * Tests the jar built from {@code plugins/sample-strategy} in a running node. The node waits for
+ * the plugin, which is then installed, replaced, put on hold, removed and reinstalled under load.
  */
 @DisabledIfSystemProperty(
         named = "server",
@@ -40,13 +40,13 @@ import java.util.stream.Stream;
 final class SamplePluginTest {
     private static final Path BUILT =
             Locations.root().resolve("plugins/sample-strategy/target/sample-strategy-1.0.0.jar");
-    private static final Duration LIMIT = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final String TOPIC = "T-sample";
     private static final int SEND_V2 = 310;
     private static final int BUSY = 2;
     private static final int NOT_AVAILABLE = 14;
-    private static final String COMES = "Replication strategy hold is available";
-    private static final String GOES = "Replication strategy hold was removed";
+    private static final String AVAILABLE_LOG = "Replication strategy hold is available";
+    private static final String REMOVED_LOG = "Replication strategy hold was removed";
 
     private final Path home = ServerKind.WAYSTATION.emptyFolder();
     private final Path jar = home.resolve("plugins/sample.jar");
@@ -56,17 +56,17 @@ final class SamplePluginTest {
                     ServerSettings.defaults().with(List.of("broker.strategy=hold")), home);
 
     @Test
-    void comesAndGoesInARunningNodeAndLosesNothing() throws Exception {
+    void isInstalledReplacedAndRemovedInARunningNodeWithoutLoss() throws Exception {
         try (node) {
             var ready = CompletableFuture.runAsync(node::start);
             awaitRefusal(NOT_AVAILABLE, "no replication strategy");
             assertFalse(ready.isDone(), "a node without its strategy is not ready");
-            dropIn();
-            ready.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            install();
+            ready.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             try (PlannedLoad load = new PlannedLoad(node.nameServer(), TOPIC)) {
                 load.awaitMore();
 
-                doAndAwaitLog(COMES, this::dropIn);
+                doAndAwaitLog(AVAILABLE_LOG, this::install);
                 load.awaitMore();
 
                 Files.createFile(hold);
@@ -75,9 +75,9 @@ final class SamplePluginTest {
                 Files.delete(hold);
                 load.awaitMore();
 
-                doAndAwaitLog(GOES, () -> Files.delete(jar));
+                doAndAwaitLog(REMOVED_LOG, () -> Files.delete(jar));
                 awaitRefusal(NOT_AVAILABLE, "no replication strategy");
-                dropIn();
+                install();
                 load.awaitMore();
 
                 node.killAndRestart();
@@ -87,22 +87,25 @@ final class SamplePluginTest {
         }
     }
 
-    /** The jar that this build has made, in one step, whatever was in its place. */
-    private void dropIn() throws IOException {
+    /** Atomically installs the built jar, replacing any installed copy. */
+    private void install() throws IOException {
         Path next = Files.copy(BUILT, home.resolve("next.jar"));
         Files.createDirectories(jar.getParent());
         Files.move(next, jar, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Until a send is answered so; before that it may be taken, or nobody may listen yet. */
+    /**
+     * Sends until the node refuses with the given code and reason. Earlier sends may succeed, or
+     * fail because the port is not open yet.
+     */
     private void awaitRefusal(int code, String why) {
         await().ignoreException(UncheckedIOException.class)
                 .until(
                         this::send,
-                        answer -> answer.code() == code && answer.remark().contains(why));
+                        response -> response.code() == code && response.remark().contains(why));
     }
 
-    /** A message that nobody counts. */
+    /** Sends a raw probe message to a topic that the load check does not read. */
     private Answer send() {
         Map<String, String> toQueue0 =
                 Map.of(
@@ -139,13 +142,13 @@ final class SamplePluginTest {
     }
 
     private interface Change {
-        void make() throws IOException;
+        void apply() throws IOException;
     }
 
-    /** Makes a change that the node answers with one more line in its log. */
+    /** Applies a change and waits until the node logs the given line once more. */
     private void doAndAwaitLog(String line, Change change) throws IOException {
         long before = lines(line);
-        change.make();
+        change.apply();
         await().until(() -> lines(line) > before);
     }
 
@@ -158,6 +161,6 @@ final class SamplePluginTest {
     }
 
     private static ConditionFactory await() {
-        return Awaitility.await().atMost(LIMIT).pollInterval(Duration.ofMillis(100));
+        return Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(100));
     }
 }

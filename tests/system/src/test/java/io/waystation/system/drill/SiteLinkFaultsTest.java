@@ -36,7 +36,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The loss limit and a misconfigured mirror, on real nodes behind relays with 50 ms of delay. */
+/**
+ * Tests the DR loss limit and a misconfigured mirror, on real nodes behind relays with 50 ms of
+ * delay.
+ */
 @Tag("full")
 @Tag("dr")
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq", disabledReason = "two sites")

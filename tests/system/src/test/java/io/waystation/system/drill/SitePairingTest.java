@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Two clusters that are paired on the command line, through a failover and the republishing. */
+/** Pairs two clusters on the command line, fails over, and republishes the lost messages. */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 @Tag("full")
 @Tag("dr")

@@ -14,12 +14,15 @@ import org.junit.jupiter.api.Test;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** SIGTERM while clients send and receive; the node's exit code is looked at by who stops it. */
+/**
+ * Stops a node with SIGTERM while clients send and receive. The harness checks the node's exit
+ * code.
+ */
 final class StopUnderLoadTest {
     private static final int ACKNOWLEDGED = 1000;
 
     @Test
-    void keepsWhatWasAcknowledgedAndClosesItsPorts() {
+    void keepsAcknowledgedMessagesAndClosesItsPorts() {
         try (MessageServer server = ServerKind.chosen().create(ServerSettings.defaults())) {
             server.start();
             KillDrill drill = new KillDrill(server, 3, () -> assertPortsAreClosed(server));

@@ -31,8 +31,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.IntStream;
 
 /**
- * Three nodes, of which two have a replica, with strategy async: one of them dies with messages
- * that it alone has, and an operator goes on with the other.
+ * Tests an unclean election in an {@code async} group with two replicas on three nodes. The master
+ * is killed with unreplicated messages, and an operator elects the out-of-sync replica.
  */
 @DisabledIfSystemProperty(
         named = "server",
@@ -43,11 +43,11 @@ import java.util.stream.IntStream;
 final class UncleanElectionTest {
     private static final String TOPIC = "Given-up";
     private static final String READERS = "Readers";
-    private static final int EVERYWHERE = 20;
-    private static final int ALONE = 30;
+    private static final int REPLICATED = 20;
+    private static final int UNREPLICATED = 30;
     private static final int AFTER = 5;
 
-    /** It votes, has no replica, and never dies. */
+    /** The node that is a controller voter, has no replica, and is never killed. */
     private static final String WITNESS = "n3";
 
     private final ThreeNodes nodes =
@@ -66,24 +66,26 @@ final class UncleanElectionTest {
     }
 
     @Test
-    void theGroupGoesOnAndWhatIsLostWasToldAndIsInQuarantine() throws Exception {
+    void theGroupResumesAndTheLossIsPreviewedAndQuarantined() throws Exception {
         String lost = awaitMasterAmongTwo();
-        String left = lost.equals("n1") ? "n2" : "n1";
-        List<SendReceipt> before = send("everywhere", EVERYWHERE);
-        assertEquals(EVERYWHERE, receive(EVERYWHERE).size());
+        String survivor = lost.equals("n1") ? "n2" : "n1";
+        List<SendReceipt> before = send("everywhere", REPLICATED);
+        assertEquals(REPLICATED, receive(REPLICATED).size());
         refused(lost + " is master");
 
-        nodes.cluster().kill(left);
-        nodes.await("the master is alone", () -> names("inSync").equals(Set.of(lost)));
-        before.addAll(send("alone", ALONE));
+        nodes.cluster().kill(survivor);
+        nodes.await("only the master is in sync", () -> names("inSync").equals(Set.of(lost)));
+        before.addAll(send("alone", UNREPLICATED));
         nodes.cluster().kill(lost);
-        nodes.cluster().start(List.of(left), ThreeNodes.LIMIT);
-        nodes.await("somebody can be elected", () -> preview().path("to").asText().equals(left));
+        nodes.cluster().start(List.of(survivor), ThreeNodes.LIMIT);
+        nodes.await(
+                "the survivor can be elected",
+                () -> preview().path("to").asText().equals(survivor));
         JsonNode preview = preview();
         assertEquals("[\"" + lost + "\"]", preview.path("missing").toString());
         long lostMax = preview.path("lostMax").asLong();
         assertEquals(
-                left,
+                survivor,
                 nodes.ask(WITNESS, Runbook.command("No in-sync replica", ThreeNodes.GROUP))
                         .get(0)
                         .path("master")
@@ -92,17 +94,21 @@ final class UncleanElectionTest {
         List<SendReceipt> after = send("after", AFTER);
         long last = before.stream().mapToLong(SendReceipt::offset).max().orElseThrow();
         assertTrue(after.stream().allMatch(receipt -> receipt.offset() > last));
-        assertEquals(bodies("after", AFTER), receive(AFTER), "what an old offset leads to");
+        assertEquals(
+                bodies("after", AFTER), receive(AFTER), "messages after the old committed offset");
 
         nodes.cluster().start(List.of(lost), ThreeNodes.LIMIT);
         nodes.await("both are in sync", () -> names("inSync").equals(Set.of("n1", "n2")));
-        JsonNode kept = nodes.ask(lost, "quarantine", "list").get(0);
-        assertEquals(ALONE, kept.path("messages").asInt());
-        assertTrue(ALONE <= lostMax, "told were " + lostMax);
-        refused(left + " is master");
+        JsonNode tail = nodes.ask(lost, "quarantine", "list").get(0);
+        assertEquals(UNREPLICATED, tail.path("messages").asInt());
+        assertTrue(UNREPLICATED <= lostMax, "the preview's maximum loss was" + lostMax);
+        refused(survivor + " is master");
     }
 
-    /** A group is asked for both at once: while the third replica leaves, the master may change. */
+    /**
+     * Waits until only n1 and n2 are members and both are in sync, and returns the master. The
+     * master may change while the third replica is removed.
+     */
     private String awaitMasterAmongTwo() throws Exception {
         nodes.await(
                 "two replicas are in sync",
@@ -162,7 +168,9 @@ final class UncleanElectionTest {
         return receipts;
     }
 
-    /** One that lives: to start, RocketMQ's consumers ask a single one. */
+    /**
+     * Returns a name server that stays up, because a RocketMQ consumer queries only one at startup.
+     */
     private String nameServer() {
         return nodes.cluster().status().nodes().stream()
                 .filter(node -> node.node().equals(WITNESS))
@@ -171,7 +179,10 @@ final class UncleanElectionTest {
                 .orElseThrow();
     }
 
-    /** As an unmodified client does that goes on where its group was. */
+    /**
+     * Receives messages with an unmodified RocketMQ consumer that resumes from its group's
+     * committed offsets.
+     */
     private Set<String> receive(int count) throws Exception {
         Set<String> received = new ConcurrentSkipListSet<>();
         try (RocketClient client = ClientVersion.V5_5_0.connect(nameServer());

@@ -1,4 +1,7 @@
-/** The drill's own checks, and the drill. */
+/**
+ * Tests of failovers, kills and operator procedures on real nodes, and unit tests of their
+ * checkers.
+ */
 @NullMarked
 package io.waystation.system.drill;
 

@@ -10,30 +10,31 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What nodes write into their logs of each change that was asked of them. */
-final class Records {
+/** Checks the audit records that nodes write to their logs for each requested change. */
+final class AuditRecords {
 
-    /** A record comes after what it is about. */
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    /** The timeout for an audit record, which is written after its action has taken effect. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Such actions change nothing, and are not recorded. */
-    private static final String LOOK = "SEE_";
+    /** The name prefix of read-only actions, which are not audited. */
+    private static final String READ_ONLY_PREFIX = "SEE_";
 
-    private Records() {}
+    private AuditRecords() {}
 
     /**
-     * Fails when a test says that it {@linkplain CarriesOut carries out} what no node has done.
+     * Fails if no node has logged a successful run of an action that the test {@linkplain
+     * CarriesOut declares}.
      *
-     * @param homes of the nodes
+     * @param homes the nodes' home directories
      */
     static void check(TestInfo test, List<Path> homes) {
         Stream.of(test.getTestMethod().orElseThrow().getAnnotationsByType(CarriesOut.class))
                 .flatMap(each -> Stream.of(each.value()))
-                .filter(action -> !action.startsWith(LOOK))
+                .filter(action -> !action.startsWith(READ_ONLY_PREFIX))
                 .forEach(
                         action ->
-                                Awaitility.await("a record that somebody did " + action)
-                                        .atMost(LIMIT)
+                                Awaitility.await("an audit record of" + action)
+                                        .atMost(TIMEOUT)
                                         .until(() -> isDone(action, homes)));
     }
 

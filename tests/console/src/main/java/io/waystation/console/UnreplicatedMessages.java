@@ -15,10 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages that the first node of a cluster alone has when it dies. The third has no replica by
- * then: it looks after the others.
+ * Produces messages that exist only on the first node when it is killed. The third node must have
+ * no replica; it keeps the controller's quorum and serves the console.
  */
-final class LoneMessages {
+final class UnreplicatedMessages {
 
     static final String TOPIC = "taken-alone";
     static final String FIRST = ConsoleCluster.NODES.getFirst();
@@ -29,19 +29,22 @@ final class LoneMessages {
 
     private final ConsoleCluster cluster;
 
-    LoneMessages(ConsoleCluster cluster) {
+    UnreplicatedMessages(ConsoleCluster cluster) {
         this.cluster = cluster;
     }
 
-    /** Has the first node take them, and die. The second is there again then, without them. */
-    void make() throws Exception {
+    /**
+     * Writes the messages to the first node while the second is down, kills the first, and restarts
+     * the second.
+     */
+    void produce() throws Exception {
         String change = "group." + cluster.group() + ".minInSync=1";
-        cluster.await(change, () -> cluster.tell("config", "set", change).code() == 0);
+        cluster.await(change, () -> cluster.execute("config", "set", change).code() == 0);
         cluster.await(
                 FIRST + " is master",
                 () -> {
                     Outcome unused =
-                            cluster.tell("broker-group", "hand-over", cluster.group(), FIRST);
+                            cluster.execute("broker-group", "hand-over", cluster.group(), FIRST);
                     return cluster.master().equals(FIRST);
                 });
         try (Waystation client = connect();
@@ -53,7 +56,7 @@ final class LoneMessages {
             }
         }
         cluster.nodes().kill(FIRST);
-        cluster.nodes().start(List.of(SECOND), ConsoleCluster.LIMIT);
+        cluster.nodes().start(List.of(SECOND), ConsoleCluster.TIMEOUT);
     }
 
     private Waystation connect() {
@@ -62,15 +65,18 @@ final class LoneMessages {
 
     private static ProducerOptions options() {
         return ProducerOptions.group("console-test")
-                .timeoutMs((int) ConsoleCluster.LIMIT.toMillis());
+                .timeoutMs((int) ConsoleCluster.TIMEOUT.toMillis());
     }
 
-    /** Whether they are in the quarantine of the first node. */
-    boolean areKept() {
-        return cluster.ask("quarantine", "list").toString().contains(TOPIC);
+    /** Returns whether the messages are in quarantine. */
+    boolean areQuarantined() {
+        return cluster.query("quarantine", "list").toString().contains(TOPIC);
     }
 
-    /** Bodies of all that can be read of the topic; none while there is no answer. */
+    /**
+     * Returns the bodies of all readable messages of the topic, or an empty list if a request
+     * fails.
+     */
     List<String> stored() {
         List<String> bodies = new ArrayList<>();
         try (Waystation client = connect()) {

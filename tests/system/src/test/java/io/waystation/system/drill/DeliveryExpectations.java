@@ -11,29 +11,29 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What was promised of messages that are not visible when they are sent: those that wait for their
- * time or for the end of their transaction. Thread-safe.
+ * The expected deliveries of scheduled and transactional messages, which are not visible when they
+ * are sent. Thread-safe.
  */
-final class Promises {
+final class DeliveryExpectations {
     private final Map<String, Long> later = new ConcurrentHashMap<>();
     private final Set<String> never = ConcurrentHashMap.newKeySet();
 
-    /** It becomes visible once, and not before that time. */
+    /** Expects the message to become visible, but not before the given time. */
     void later(String key, long notBeforeMs) {
         later.put(key, notBeforeMs);
     }
 
-    /** Nobody ever sees it: its transaction was rolled back, or it was recalled. */
+    /** Expects the message never to become visible, because it was rolled back or recalled. */
     void never(String key) {
         never.add(key);
     }
 
-    /** Whether everything is visible that is to be. */
-    boolean areKept(Set<String> visible) {
+    /** Returns whether every message that must become visible is in the given set. */
+    boolean areAllVisible(Set<String> visible) {
         return visible.containsAll(later.keySet());
     }
 
-    /** What is wrong, a sentence each. */
+    /** Returns a description of each violated expectation. */
     List<String> check(List<Received> stored) {
         Map<String, Long> visibleMs = new HashMap<>();
         stored.forEach(message -> visibleMs.putIfAbsent(message.keys(), message.storedMs()));
