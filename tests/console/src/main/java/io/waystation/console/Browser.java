@@ -182,14 +182,6 @@ final class Browser implements AutoCloseable {
                 .anyMatch(element -> element.getText().contains(text));
     }
 
-    /** Waits for the text or for a notification, and returns whether the text appeared. */
-    boolean isAnswered(String css, String text) {
-        until(
-                text + " in " + css + ", or a problem",
-                () -> sees(css, text) || !notifications().isEmpty());
-        return sees(css, text);
-    }
-
     /**
      * Waits until the page has shown a notification with the text, even if it has since
      * disappeared.

@@ -88,12 +88,40 @@ final class ConsoleCluster implements AutoCloseable {
         return nodes.master();
     }
 
-    /** Runs a command on the first node and returns its JSON output. */
+    /** Runs a command once on the first node. It must succeed. */
+    void run(String... command) {
+        nodes.run(FIRST, command);
+    }
+
+    /** Waits until all three replicas of every group are in sync and can take over. */
+    void awaitInSync() {
+        nodes.awaitInSync(FIRST);
+    }
+
+    /** Waits until the current members of every group are in sync and can take over. */
+    void awaitStable() {
+        nodes.awaitStable(FIRST);
+    }
+
+    /** Makes a node the master of the first group, unless it already is. */
+    void moveMasterTo(String node) {
+        awaitStable();
+        if (!master().equals(node)) {
+            run("broker-group", "hand-over", group(), node);
+            awaitStable();
+        }
+    }
+
+    /**
+     * Polls a read-only command on the first node until it succeeds, and returns its JSON output.
+     */
     JsonNode query(String... command) {
         return nodes.ask(FIRST, command);
     }
 
-    /** Runs a command on the given node and returns its JSON output. */
+    /**
+     * Polls a read-only command on the given node until it succeeds, and returns its JSON output.
+     */
     JsonNode queryAt(String node, String... command) {
         return nodes.ask(node, command);
     }

@@ -139,19 +139,33 @@ final class ConsoleNode implements AutoCloseable {
         browser.seePath("/");
     }
 
+    /** Runs a command once and returns its JSON output. It must succeed. */
+    JsonNode run(String... command) {
+        Outcome outcome = executeForJson(command);
+        if (outcome.code() != 0) {
+            throw new AssertionError(List.of(command) + " failed: " + outcome);
+        }
+        return parse(outcome);
+    }
+
     /**
-     * Runs a command and returns its JSON output. Retries while it fails, for example just after a
-     * start.
+     * Polls a read-only command until it succeeds, and returns its JSON output. It fails, for
+     * example, while the node restarts.
      */
     JsonNode query(String... command) {
+        return parse(
+                Awaitility.await(List.of(command).toString())
+                        .atMost(ThreeNodes.LIMIT)
+                        .until(() -> executeForJson(command), result -> result.code() == 0));
+    }
+
+    private Outcome executeForJson(String... command) {
         List<String> all = new ArrayList<>(List.of(command));
         all.add("--json");
-        Outcome outcome =
-                Awaitility.await(all.toString())
-                        .atMost(ThreeNodes.LIMIT)
-                        .until(
-                                () -> CommandLine.tell(home(), all.toArray(String[]::new)),
-                                result -> result.code() == 0);
+        return CommandLine.tell(home(), all.toArray(String[]::new));
+    }
+
+    private static JsonNode parse(Outcome outcome) {
         try {
             return ThreeNodes.JSON.readTree(outcome.out());
         } catch (JsonProcessingException e) {

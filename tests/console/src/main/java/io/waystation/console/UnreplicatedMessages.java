@@ -8,8 +8,9 @@ import io.waystation.client.PullResult;
 import io.waystation.client.Puller;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
-import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.wire.body.MessageQueue;
+
+import org.awaitility.Awaitility;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -37,16 +38,9 @@ final class UnreplicatedMessages {
      * Writes the messages to the first node while the second is down, kills the first, and restarts
      * the second.
      */
-    void produce() throws Exception {
-        String change = "group." + cluster.group() + ".minInSync=1";
-        cluster.await(change, () -> cluster.execute("config", "set", change).code() == 0);
-        cluster.await(
-                FIRST + " is master",
-                () -> {
-                    Outcome unused =
-                            cluster.execute("broker-group", "hand-over", cluster.group(), FIRST);
-                    return cluster.master().equals(FIRST);
-                });
+    void produce() {
+        cluster.moveMasterTo(FIRST);
+        cluster.run("config", "set", "group." + cluster.group() + ".minInSync=1");
         try (Waystation client = connect();
                 Producer producer = client.producer(options())) {
             producer.send(Message.of(TOPIC, "known to both"));
@@ -74,10 +68,17 @@ final class UnreplicatedMessages {
     }
 
     /**
-     * Returns the bodies of all readable messages of the topic, or an empty list if a request
-     * fails.
+     * Returns the bodies of all readable messages of the topic. Retries reads that fail after the
+     * election.
      */
     List<String> stored() {
+        return Awaitility.await()
+                .atMost(ConsoleCluster.TIMEOUT)
+                .ignoreExceptionsInstanceOf(WaystationException.class)
+                .until(this::read, _ -> true);
+    }
+
+    private List<String> read() {
         List<String> bodies = new ArrayList<>();
         try (Waystation client = connect()) {
             Puller puller = client.puller("console-test");
@@ -91,8 +92,6 @@ final class UnreplicatedMessages {
                 }
             }
             return bodies;
-        } catch (WaystationException e) {
-            return List.of();
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.waystation.console;
 
-import io.waystation.system.client.ClientFailure;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
 import io.waystation.system.client.Producer;
@@ -25,7 +24,7 @@ record ZoneClients(Browser browser, ConsoleCluster cluster, String topic) {
             try (RocketClient client =
                             ClientVersion.V5_5_0.connect(cluster.nodes().nameServers(), from);
                     Producer producer = client.producer(GROUP)) {
-                browser.until("a message from " + from, () -> isSent(producer, topic));
+                producer.send(Outgoing.of(topic, "x"));
             }
         }
         browser.go("/zones");
@@ -43,20 +42,11 @@ record ZoneClients(Browser browser, ConsoleCluster cluster, String topic) {
             browser.until(
                     "a message that the master counts as one from " + zone,
                     () -> {
-                        boolean unused = isSent(producer, topic);
+                        producer.send(Outgoing.of(topic, "x"));
                         browser.go("/zones");
                         browser.seeText("#topics", " %");
                         return browser.sees("#topics", zone + " 0 %");
                     });
-        }
-    }
-
-    /** Sends one message and returns whether it was acknowledged. */
-    static boolean isSent(Producer producer, String topic) {
-        try {
-            return !producer.send(Outgoing.of(topic, "x")).msgId().isEmpty();
-        } catch (ClientFailure e) {
-            return false;
         }
     }
 }

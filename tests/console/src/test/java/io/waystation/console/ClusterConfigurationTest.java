@@ -278,10 +278,18 @@ final class ClusterConfigurationTest {
             try (Consumer consumer =
                     client.consumer(options, message -> received.add(message.text()))) {
                 cluster.await(
-                        "the topic is consumed and removed from g2",
+                        "the topic is consumed in g2",
                         () ->
-                                cluster.execute("topic", "spread", TOPIC, "--groups", "g1").code()
+                                cluster.execute(
+                                                        "topic",
+                                                        "spread",
+                                                        TOPIC,
+                                                        "--groups",
+                                                        "g1",
+                                                        "--dry-run")
+                                                .code()
                                         == 0);
+                run("topic", "spread", TOPIC, "--groups", "g1");
                 assertEquals(Set.of("g1"), groupsWithTopic());
                 assertEquals(Set.of("g1"), send(producer, "behind "));
                 Outcome back = cluster.execute("topic", "spread", "--all");

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 
 import io.waystation.client.ClientOptions;
@@ -51,7 +50,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 @Tag("console")
 final class ClusterConsoleTest {
     private static final String TOPIC = "handed-over";
-    private static final int HAND_OVERS_MAX = 5;
 
     /** The node whose replica is removed and later added again. */
     private static final String SPARE = "n3";
@@ -93,15 +91,10 @@ final class ClusterConsoleTest {
         Thread load = Thread.ofPlatform().start(() -> send(sent, stopped));
         try {
             browser.until("messages", () -> !sent.isEmpty());
-            String after = before;
-            for (int i = 0; i < HAND_OVERS_MAX && after.equals(before); i++) {
-                browser.openTab();
-                handOver();
-                browser.firstTab();
-                // An unplanned election may return the mastership to the previous node.
-                after = seeMaster(chip);
-            }
-            assertNotEquals(before, after);
+            browser.openTab();
+            handOver();
+            browser.firstTab();
+            assertNotEquals(before, seeMaster(chip));
             browser.go("/broker-groups");
             browser.seeText("#history", "Planned handover");
             browser.picture("history");
@@ -116,34 +109,15 @@ final class ClusterConsoleTest {
         }
     }
 
-    /** Hands over the group in the console, and retries until that succeeds. */
     private void handOver() {
-        browser.until(
-                "a hand-over",
-                () -> {
-                    browser.go("/broker-groups");
-                    browser.seeText("#broker-groups", "3/3");
-                    browser.clickCell("#broker-groups", group);
-                    String unused = seeMaster("#state-");
-                    browser.picture("broker-groups");
-                    browser.click("#hand-over");
-                    if (!isPreviewed("No acknowledged message is lost")) {
-                        return false;
-                    }
-                    browser.picture("hand-over");
-                    browser.click("#submit");
-                    browser.until("an outcome", () -> !browser.notifications().isEmpty());
-                    return browser.notifications().contains("is master of " + group + ".");
-                });
-        String unused = seeMaster("#state-");
-    }
-
-    /** Waits for the preview or an error, and returns whether the preview contains the text. */
-    private boolean isPreviewed(String text) {
-        browser.until(
-                "a preview, or a problem",
-                () -> browser.sees("#preview", " ") || !browser.notifications().isEmpty());
-        return browser.sees("#preview", text);
+        cluster.awaitInSync();
+        browser.go("/broker-groups");
+        browser.seeText("#broker-groups", "3/3");
+        browser.clickCell("#broker-groups", group);
+        String before = seeMaster("#state-");
+        browser.picture("broker-groups");
+        confirm("hand-over", "No acknowledged message is lost", "is master of " + group + ".");
+        assertNotEquals(before, seeMaster("#state-"));
     }
 
     /**
@@ -187,34 +161,52 @@ final class ClusterConsoleTest {
     void drainsAndUndrainsANode() {
         String node = cluster.master();
         String state = "#state-" + node;
-        awaitDrained(node, true, "drain", "cannot be a master until");
+        changeNode(node, "drain", "cannot be a master until", node + " is drained.");
+        assertTrue(isDrained(node));
         browser.seeText(state, "drained");
-        browser.until("another master", () -> !cluster.master().equals(node));
-        awaitDrained(node, false, "undrain", "eligible as a master again");
+        assertNotEquals(node, cluster.master());
+        changeNode(node, "undrain", "eligible as a master again", node + " is eligible");
+        assertFalse(isDrained(node));
         browser.seeTextGone(state, "drained");
     }
 
-    /** Drains or undrains the node, and retries until that succeeds. */
-    private void awaitDrained(String node, boolean isWanted, String action, String preview) {
-        browser.until(
-                action + " " + node,
-                () -> {
-                    browser.go("/nodes");
-                    browser.click("#state-" + node);
-                    confirm(action, preview);
-                    return cluster.row("id", node, "node", "list").path("drained").asBoolean()
-                            == isWanted;
-                });
+    private boolean isDrained(String node) {
+        return cluster.row("id", node, "node", "list").path("drained").asBoolean();
     }
 
-    /** Opens the action's dialog and confirms it if the preview contains the text. */
-    private void confirm(String action, String preview) {
+    private void changeNode(String node, String action, String preview, String result) {
+        cluster.awaitInSync();
+        browser.go("/nodes");
+        browser.click("#state-" + node);
+        confirm(action, preview, result);
+    }
+
+    private void changeGroup(String action, String preview, String result) {
+        browser.go("/broker-groups");
+        browser.seeText("#broker-groups", group);
+        confirm(action, preview, result);
+    }
+
+    /**
+     * Opens an action's dialog, checks its preview, submits it once and checks the notification.
+     */
+    private void confirm(String action, String preview, String result) {
         browser.click("#" + action);
-        if (isPreviewed(preview)) {
-            browser.picture(action);
-            browser.click("#submit");
-            browser.until("an outcome", () -> !browser.notifications().isEmpty());
-        }
+        browser.seeText("#preview", preview);
+        browser.picture(action);
+        browser.click("#submit");
+        browser.until("the result of " + action, () -> !browser.notifications().isEmpty());
+        String notifications = browser.notifications();
+        assertTrue(notifications.contains(result), notifications);
+    }
+
+    /** Submits a dialog that reports only failures, and waits until an element shows the text. */
+    private void submitAndSee(String css, String text) {
+        browser.click("#submit");
+        browser.until(
+                text + " in " + css,
+                () -> browser.sees(css, text) || !browser.notifications().isEmpty());
+        assertTrue(browser.sees(css, text), browser::notifications);
     }
 
     @Test
@@ -223,14 +215,7 @@ final class ClusterConsoleTest {
     void restartsANode() {
         String node = "n2";
         long before = startedMs(node);
-        browser.until(
-                "a restart",
-                () -> {
-                    browser.go("/nodes");
-                    browser.click("#state-" + node);
-                    confirm("restart", node + " hands over its masters");
-                    return browser.notifications().contains(node + " is restarting.");
-                });
+        changeNode(node, "restart", node + " hands over its masters", node + " is restarting.");
         browser.until("the restart of " + node, () -> startedMs(node) > before);
         cluster.nodes().awaitInSync(ConsoleCluster.TIMEOUT);
         browser.seeText("#state-" + node, "up");
@@ -246,23 +231,14 @@ final class ClusterConsoleTest {
             view = "Zones",
             value = {"SEE_NODES", "SEE_TOPICS", "CHANGE_LOCAL_FIRST"})
     void makesATopicLocalFirstAfterAPreview() {
-        browser.until(
-                "a topic that is local first",
-                () -> {
-                    browser.go("/zones");
-                    browser.seeText("#zones", "10.2.0.0/16");
-                    browser.clickCell("#topics", TOPIC);
-                    if (browser.sees("#topics", "yes")) {
-                        return true;
-                    }
-                    browser.click("#local-first");
-                    if (!isPreviewed("Producers in west write to")) {
-                        return false;
-                    }
-                    browser.picture("local-first");
-                    browser.click("#submit");
-                    return browser.isAnswered("#topics", "yes");
-                });
+        cluster.awaitInSync();
+        browser.go("/zones");
+        browser.seeText("#zones", "10.2.0.0/16");
+        browser.clickCell("#topics", TOPIC);
+        browser.click("#local-first");
+        browser.seeText("#preview", "Producers in west write to");
+        browser.picture("local-first");
+        submitAndSee("#topics", "yes");
         browser.picture("zones");
         try (Waystation client =
                 Waystation.connect(ClientOptions.of(cluster.nodes().nameServers()))) {
@@ -280,24 +256,14 @@ final class ClusterConsoleTest {
     @Order(5)
     @CarriesOut(view = "Zones", value = "CHANGE_NETWORKS")
     void changesWhichClientsAreInAZoneAfterAPreview() {
-        browser.until(
-                "a refusal",
-                () -> {
-                    openNetworks("10.3.0.0/33");
-                    return isPreviewed("'office@10.3.0.0/33' has a prefix that is too long");
-                });
-        browser.until(
-                "other networks",
-                () -> {
-                    openNetworks("10.2.0.0/16, 127.0.0.0/8");
-                    if (!isPreviewed("Clients from 10.2.0.0/16, 127.0.0.0/8 write and read in")) {
-                        return false;
-                    }
-                    browser.seeText("#preview", "No client belongs to west by its address");
-                    browser.picture("change-networks");
-                    browser.click("#submit");
-                    return browser.isAnswered("#zones", "127.0.0.0/8");
-                });
+        cluster.awaitInSync();
+        openNetworks("10.3.0.0/33");
+        browser.seeText("#preview", "'office@10.3.0.0/33' has a prefix that is too long");
+        openNetworks("10.2.0.0/16, 127.0.0.0/8");
+        browser.seeText("#preview", "Clients from 10.2.0.0/16, 127.0.0.0/8 write and read in");
+        browser.seeText("#preview", "No client belongs to west by its address");
+        browser.picture("change-networks");
+        submitAndSee("#zones", "127.0.0.0/8");
         browser.seeTextGone("#zones", "10.3.0.0/16");
         new ZoneClients(browser, cluster, TOPIC).seeUndeclaredClientIn("office");
     }
@@ -313,22 +279,20 @@ final class ClusterConsoleTest {
     @Order(6)
     @CarriesOut(view = "Broker groups", value = "REMOVE_REPLICA")
     void removesAReplica() {
-        awaitMember(false, "remove-replica", SPARE + " hands over if it is the master");
+        cluster.awaitInSync();
+        changeGroup(
+                "remove-replica", SPARE + " hands over if it is the master", "Removed the replica");
+        assertFalse(isSpareAMember());
         browser.seeText("#broker-groups", "2/2");
         Path aside = cluster.home(SPARE).resolve("data/groups/" + group + ".removed-1");
         browser.until("the removed replica's data in quarantine", () -> Files.isDirectory(aside));
     }
 
-    /** Adds or removes the spare node's replica, and retries until that succeeds. */
-    private void awaitMember(boolean isWanted, String action, String preview) {
-        browser.until(
-                action + " " + SPARE,
-                () -> {
-                    browser.go("/broker-groups");
-                    confirm(action, preview);
-                    JsonNode now = cluster.row("name", group, "broker-group", "list");
-                    return now.path("members").toString().contains(SPARE) == isWanted;
-                });
+    private boolean isSpareAMember() {
+        return cluster.row("name", group, "broker-group", "list")
+                .path("members")
+                .toString()
+                .contains(SPARE);
     }
 
     /**
@@ -340,24 +304,34 @@ final class ClusterConsoleTest {
     @CarriesOut(view = "Broker groups", value = "ELECT_UNCLEAN")
     void electsAnOutOfSyncReplicaUncleanly() throws Exception {
         new UnreplicatedMessages(cluster).produce();
+        cluster.await(
+                "the preview offers an unclean election",
+                () ->
+                        cluster.queryAt(SPARE, "broker-group", "elect-unclean", group, "--dry-run")
+                                .at("/0/to")
+                                .asText()
+                                .equals(UnreplicatedMessages.SECOND));
         browser.moveTo(cluster.url(SPARE));
         ConsoleNode.signIn(browser);
-        browser.until(
-                "a master that lacks messages",
-                () -> {
-                    browser.go("/broker-groups");
-                    confirm("elect-unclean", UnreplicatedMessages.FIRST + " cannot be reached");
-                    return cluster.queryAt(SPARE, "broker-group", "list")
-                            .path(0)
-                            .path("master")
-                            .asText()
-                            .equals(UnreplicatedMessages.SECOND);
-                });
+        changeGroup(
+                "elect-unclean",
+                UnreplicatedMessages.FIRST + " cannot be reached",
+                UnreplicatedMessages.SECOND + " is master of " + group + ".");
+        assertEquals(
+                UnreplicatedMessages.SECOND,
+                cluster.queryAt(SPARE, "broker-group", "list").at("/0/master").asText());
         try (RocketClient client = ClientVersion.V5_5_0.connect(cluster.nodes().nameServers());
                 Producer producer = client.producer("console-test")) {
-            browser.until(
-                    "an acknowledgement from the new master",
-                    () -> ZoneClients.isSent(producer, TOPIC));
+            browser.until("an acknowledgement from the new master", () -> isSent(producer));
+        }
+    }
+
+    /** Sends one message, which fails until the client has a route to the new master. */
+    private static boolean isSent(Producer producer) {
+        try {
+            return !producer.send(Outgoing.of(TOPIC, "x")).msgId().isEmpty();
+        } catch (ClientFailure e) {
+            return false;
         }
     }
 
@@ -376,6 +350,7 @@ final class ClusterConsoleTest {
         cluster.nodes().start(List.of(UnreplicatedMessages.FIRST), ConsoleCluster.TIMEOUT);
         UnreplicatedMessages unreplicated = new UnreplicatedMessages(cluster);
         cluster.await("the messages are quarantined", unreplicated::areQuarantined);
+        cluster.awaitStable();
         browser.moveTo(cluster.url());
         ConsoleNode.signIn(browser);
         browser.go("/quarantine");
@@ -388,7 +363,8 @@ final class ClusterConsoleTest {
         assertTrue(exported.contains("\"topic\":\"" + UnreplicatedMessages.TOPIC + "\""), exported);
         assertFalse(unreplicated.stored().contains(message), "the message was not replicated");
 
-        browser.until(message + " stored again", () -> isPublishedAgain(unreplicated, message));
+        republish();
+        cluster.await(message + " is stored again", () -> unreplicated.stored().contains(message));
         browser.clickCell("#tails", UnreplicatedMessages.TOPIC);
         browser.click("#remove-tail");
         browser.click("#confirm");
@@ -396,29 +372,29 @@ final class ClusterConsoleTest {
         assertFalse(unreplicated.areQuarantined());
     }
 
-    /** Republishes the quarantined tail, and returns whether the message is stored. */
-    private boolean isPublishedAgain(UnreplicatedMessages unreplicated, String message) {
+    private void republish() {
         browser.go("/quarantine");
         browser.clickCell("#tails", UnreplicatedMessages.TOPIC);
         browser.click("#republish");
-        if (browser.isAnswered("#republished", "to be stored")) {
-            browser.picture("republish");
-            browser.click("#submit");
-            browser.until(
-                    "an outcome",
-                    () ->
-                            !browser.sees("#republished", "to be stored")
-                                    || !browser.notifications().isEmpty());
-        }
+        browser.seeText("#republished", "to be stored");
+        browser.picture("republish");
+        browser.click("#submit");
+        browser.until(
+                "the result of republishing",
+                () ->
+                        !browser.sees("#republished", "to be stored")
+                                || !browser.notifications().isEmpty());
+        assertEquals("", browser.notifications());
         browser.click("#close");
-        return unreplicated.stored().contains(message);
     }
 
     @Test
     @Order(9)
     @CarriesOut(view = "Broker groups", value = "ADD_REPLICA")
     void addsAReplica() {
-        awaitMember(true, "add-replica", SPARE + " starts with an empty replica");
+        cluster.awaitStable();
+        changeGroup("add-replica", SPARE + " starts with an empty replica", "Added a replica");
+        assertTrue(isSpareAMember());
         browser.seeText("#broker-groups", "3/3");
         browser.seeText("#state-" + SPARE, "slave");
         browser.picture("replica-added");

@@ -82,14 +82,14 @@ final class JmsConsoleTest {
     @Test
     void managesMessagesByCommandLine() {
         String name = "jms/50% off";
-        node.query("jms", "put", name, "deliveriesMax=3");
+        node.run("jms", "put", name, "deliveriesMax=3");
         send("cli", "one");
-        assertEquals(1, node.query("jms", "move", "cli", name).findValue("messages").asInt());
+        assertEquals(1, node.run("jms", "move", "cli", name).findValue("messages").asInt());
         assertEquals(List.of("one"), node.query("jms", "browse", name).findValuesAsText("preview"));
-        assertEquals(1, node.query("jms", "retry", name).findValue("messages").asInt());
+        assertEquals(1, node.run("jms", "retry", name).findValue("messages").asInt());
         assertEquals(
                 1,
-                node.query("jms", "purge", "cli", "--yes", "--selector", "JMSPriority = 4")
+                node.run("jms", "purge", "cli", "--yes", "--selector", "JMSPriority = 4")
                         .findValue("messages")
                         .asInt());
         assertEquals(0, CommandLine.tell(node.home(), "jms", "delete", name, "--yes").code());

@@ -160,10 +160,8 @@ final class OperatorTasksTest {
     @Test
     @Order(5)
     void readsAFailoverFromTheOverview() {
-        cluster.nodes().awaitInSync(ConsoleCluster.TIMEOUT);
-        if (!cluster.master().equals("n3")) {
-            cluster.nodes().handOver("g1", "n3", ConsoleCluster.TIMEOUT);
-        }
+        cluster.awaitInSync();
+        cluster.moveMasterTo("n3");
         browser.go("/");
         browser.seeText("#chip-g1-n3", "master");
         LocalDateTime killedAt = LocalDateTime.now(Browser.ZONE).withNano(0);

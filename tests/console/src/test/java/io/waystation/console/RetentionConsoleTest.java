@@ -64,7 +64,7 @@ final class RetentionConsoleTest {
             browser.seeGone("#resume-retention");
             assertEquals(
                     0,
-                    node.query("retention", "resume", group, "--yes")
+                    node.run("retention", "resume", group, "--yes")
                             .findValue("pauseLeftMs")
                             .asLong());
 
@@ -80,7 +80,7 @@ final class RetentionConsoleTest {
                     node.query("retention", "show", group).findValue("unreadDeleted").asLong());
             assertEquals(
                     unread,
-                    node.query("retention", "release", group, "--yes")
+                    node.run("retention", "release", group, "--yes")
                             .findValue("unreadDeleted")
                             .asLong());
             AuditRecords.check(test, List.of(node.home()));

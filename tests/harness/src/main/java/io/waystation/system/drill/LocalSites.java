@@ -71,6 +71,20 @@ public final class LocalSites implements AutoCloseable {
                                                                                 <= 0));
     }
 
+    /**
+     * Waits until a node of the primary site reports that all groups have a master and are in sync.
+     */
+    public void awaitStable(String node) {
+        Awaitility.await()
+                .atMost(ThreeNodes.LIMIT)
+                .pollInterval(Duration.ofMillis(500))
+                .until(
+                        () -> run(node, "broker-group list --json"),
+                        outcome ->
+                                outcome.code() == 0
+                                        && ThreeNodes.areStable(ThreeNodes.parse(outcome)));
+    }
+
     private static String output(CommandLine.Outcome outcome) {
         if (outcome.code() != 0) {
             throw new AssertionError(outcome);

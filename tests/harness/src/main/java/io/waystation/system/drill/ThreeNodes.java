@@ -108,23 +108,88 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /**
-     * Runs a command on a node and returns its JSON output. Retries while it fails, for example
-     * while the controller has no leader.
+     * Runs a command once on a node and returns its JSON output. Use this for every change.
+     *
+     * @throws AssertionError with the command's output if it fails
+     */
+    public JsonNode run(String node, String... command) {
+        Outcome outcome = tell(node, withJsonOption(command));
+        if (outcome.code() != 0) {
+            throw new AssertionError(List.of(command) + " failed on " + node + ": " + outcome);
+        }
+        return parse(outcome);
+    }
+
+    /**
+     * Polls a read-only command until it succeeds, and returns its JSON output. It fails, for
+     * example, while the controller has no leader.
      */
     public JsonNode ask(String node, String... command) {
+        String[] arguments = withJsonOption(command);
+        long startNs = System.nanoTime();
+        Outcome outcome = tell(node, arguments);
+        while (outcome.code() != 0) {
+            pause(startNs, "a response to " + List.of(command) + ": " + outcome);
+            outcome = tell(node, arguments);
+        }
+        return parse(outcome);
+    }
+
+    private static String[] withJsonOption(String... command) {
         List<String> all = new ArrayList<>(List.of(command));
         all.add("--json");
-        long startNs = System.nanoTime();
-        Outcome outcome = tell(node, all.toArray(String[]::new));
-        while (outcome.code() != 0) {
-            pause(startNs, "a response to" + all + ": " + outcome);
-            outcome = tell(node, all.toArray(String[]::new));
-        }
+        return all.toArray(String[]::new);
+    }
+
+    static JsonNode parse(Outcome outcome) {
         try {
             return JSON.readTree(outcome.out());
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Waits until every planned replica follows its master and the node reports all groups as
+     * {@linkplain #awaitStable stable}.
+     */
+    public void awaitInSync(String node) {
+        cluster.awaitInSync(LIMIT);
+        awaitStable(node);
+    }
+
+    /**
+     * Waits until a node reports that every group has a master and that all its current members are
+     * in sync and reachable. The controller then has a leader too. This is the precondition of
+     * planned operations.
+     */
+    public void awaitStable(String node) {
+        long startNs = System.nanoTime();
+        JsonNode groups = ask(node, "broker-group", "list");
+        while (!areStable(groups)) {
+            pause(startNs, "stable groups: " + groups);
+            groups = ask(node, "broker-group", "list");
+        }
+    }
+
+    /** Returns whether the output of {@code broker-group list} shows only stable groups. */
+    static boolean areStable(JsonNode groups) {
+        return !groups.isEmpty() && groups.valueStream().allMatch(ThreeNodes::isStable);
+    }
+
+    private static boolean isStable(JsonNode group) {
+        String master = group.path("master").asText();
+        return !master.isEmpty()
+                && group.path("replicas")
+                        .valueStream()
+                        .allMatch(replica -> isReady(replica, master));
+    }
+
+    private static boolean isReady(JsonNode replica, String master) {
+        String role = replica.path("node").asText().equals(master) ? "MASTER" : "SLAVE";
+        return replica.path("state").asText().equals(role)
+                && replica.path("inSync").asBoolean()
+                && (replica.path("electable").asBoolean() || replica.path("drained").asBoolean());
     }
 
     public void await(String what, Callable<Boolean> condition) throws Exception {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -53,17 +52,18 @@ final class ClusterBackupTest {
             try (ConsoleApi api = new ConsoleApi(nodes.home("n1"))) {
                 api.createUsers();
             }
-            nodes.ask("n1", "config", "set", "group.g1.retentionHours=720");
-            nodes.ask(
+            nodes.awaitInSync("n1");
+            nodes.run("n1", "config", "set", "group.g1.retentionHours=720");
+            nodes.run(
                     "n1", "broker-group", "create", CREATED, "--members=n2+n3", "--strategy=raft");
-            nodes.ask("n1", "config", "set", "group." + CREATED + ".retentionHours=360");
             Set<String> unused = digests(nodes);
-            nodes.ask("n1", "topic", "create", TOPIC);
+            nodes.run("n1", "config", "set", "group." + CREATED + ".retentionHours=360");
+            nodes.run("n1", "topic", "create", TOPIC);
             send(nodes);
-            nodes.ask("n2", "backup", "create", "--to", base);
+            nodes.run("n2", "backup", "create", "--to", base);
             send(nodes);
             Set<String> digests = digests(nodes);
-            nodes.ask("n2", "backup", "create", "--to", backup, "--base", base);
+            nodes.run("n2", "backup", "create", "--to", backup, "--base", base);
             send(nodes);
 
             nodes.cluster().killAll();
@@ -104,22 +104,12 @@ final class ClusterBackupTest {
     /** Sends 30 messages and returns the lowest acknowledged offset. */
     private static long send(ThreeNodes nodes) {
         try (Waystation client = nodes.connect();
-                Producer producer = client.producer(ProducerOptions.group("P"))) {
+                Producer producer =
+                        client.producer(
+                                ProducerOptions.group("P")
+                                        .timeoutMs(PlannedLoad.SEND_TIMEOUT_MS))) {
             return IntStream.range(0, 30)
-                    .mapToLong(
-                            i ->
-                                    Awaitility.await()
-                                            .atMost(ThreeNodes.LIMIT)
-                                            .pollDelay(Duration.ZERO)
-                                            .ignoreExceptions()
-                                            .until(
-                                                    () ->
-                                                            producer.send(
-                                                                            Message.of(
-                                                                                    TOPIC,
-                                                                                    "order " + i))
-                                                                    .offset(),
-                                                    offset -> offset >= 0))
+                    .mapToLong(i -> producer.send(Message.of(TOPIC, "order " + i)).offset())
                     .min()
                     .orElseThrow();
         }

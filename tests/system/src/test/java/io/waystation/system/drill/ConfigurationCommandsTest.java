@@ -79,9 +79,12 @@ final class ConfigurationCommandsTest {
     @Test
     void loweringRetentionDeletesMessagesUnderEachStrategy() throws Exception {
         try (Waystation client = nodes.connect();
-                Producer producer = client.producer(ProducerOptions.group("kept"))) {
+                Producer producer =
+                        client.producer(
+                                ProducerOptions.group("kept")
+                                        .timeoutMs(PlannedLoad.SEND_TIMEOUT_MS))) {
             Puller puller = client.puller("kept-reader");
-            SendReceipt first = PlannedLoad.retry(() -> producer.send(LARGE));
+            SendReceipt first = producer.send(LARGE);
             JsonNode plan = nodes.ask("n1", "config", "set", RETENTION + "=1", "--dry-run");
             assertTrue(
                     plan.path("effects").toString().contains("are deleted permanently"), "" + plan);
@@ -108,11 +111,11 @@ final class ConfigurationCommandsTest {
      * deleted, so it must fill up.
      */
     private void sendUntilRetentionDeletes(Producer producer, Puller puller) throws Exception {
-        SendReceipt first = PlannedLoad.retry(() -> producer.send(LARGE));
+        SendReceipt first = producer.send(LARGE);
         nodes.await(
                 first + " is deleted",
                 () -> {
-                    SendReceipt unused = PlannedLoad.retry(() -> producer.send(LARGE));
+                    SendReceipt unused = producer.send(LARGE);
                     return PlannedLoad.retry(() -> puller.minOffset(first.queue()))
                             > first.offset();
                 });
@@ -131,12 +134,9 @@ final class ConfigurationCommandsTest {
         load.awaitMore();
 
         String conflict = "since then: 1 by (local) at n1: " + KEY + " (unset) -> 3";
-        nodes.await(
-                "the second operator is told: " + conflict,
-                () ->
-                        nodes.tell("n2", "config", "set", KEY + "=1", "--revision", "0")
-                                .err()
-                                .contains(conflict));
+        Outcome stale = nodes.tell("n2", "config", "set", KEY + "=1", "--revision", "0");
+        assertEquals(1, stale.code(), stale::toString);
+        assertTrue(stale.err().contains(conflict), stale::toString);
         assertEquals(1, nodes.ask("n2", "config", "show").path("revision").asLong());
 
         change(2, "n2", "config", "set", KEY + "=2", "--revision", "1");
@@ -216,17 +216,16 @@ final class ConfigurationCommandsTest {
         }
     }
 
-    /**
-     * Retries a change until the configuration has the revision. The arguments name the previous
-     * revision, so the change is applied at most once.
-     */
-    private void change(long revision, String node, String... arguments) throws Exception {
-        nodes.await(
-                "revision " + revision + " by " + List.of(arguments),
-                () -> {
-                    Outcome unused = nodes.tell(node, arguments);
-                    return nodes.ask(node, "config", "show").path("revision").asLong() == revision;
-                });
+    /** Runs a configuration change once and checks that it creates the given revision. */
+    private void change(long revision, String node, String... arguments) {
+        // The first query also waits until the node reaches a controller leader.
+        assertEquals(revision - 1, revision(node));
+        nodes.run(node, arguments);
+        assertEquals(revision, revision(node));
+    }
+
+    private long revision(String node) {
+        return nodes.ask(node, "config", "show").path("revision").asLong();
     }
 
     private void awaitApplied(String key, String value) throws Exception {

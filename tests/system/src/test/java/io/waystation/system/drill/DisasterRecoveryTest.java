@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.drill.cluster.SharedLinkKey;
 import io.waystation.system.client.ClientVersion;
@@ -142,11 +144,12 @@ final class DisasterRecoveryTest {
                 acknowledged.removeIf(location -> location.contains("lost"));
             }
             List.of("kill a1", "kill a2", "restart b1", "restart b2").forEach(sites::cluster);
-            Awaitility.await()
-                    .atMost(ThreeNodes.LIMIT)
+            // Without --yes the command only previews, and names a position once b has a master.
+            eventually()
                     .until(
-                            () -> sites.run("b2", "dr failover --to b --yes"),
-                            outcome -> outcome.code() == 0);
+                            () -> sites.run("b2", "dr failover --to b").err(),
+                            text -> text.contains("keeps its log"));
+            sites.json("b2", "dr failover --to b --yes");
             sites.cluster("start --timeout 280");
             JsonNode tail = sites.json("a1", "quarantine list").get(0);
             assertTrue(tail.path("messages").asInt() >= 10, tail::toString);
@@ -174,24 +177,24 @@ final class DisasterRecoveryTest {
             try (RocketClient client = ClientVersion.V5_5_0.connect(atA)) {
                 send(client.producer("P"), "before");
             }
+            sites.awaitStable("a1");
             String slave =
                     sites.json("a1", "broker-group list").at("/0/master").asText().equals("a1")
                             ? "a2"
                             : "a1";
-            succeed(sites, "broker-group remove-replica g1 " + slave);
+            sites.json("a1", "broker-group remove-replica g1 " + slave);
             eventually().until(() -> Files.notExists(sites.home(slave).resolve("data/groups/g1")));
-            succeed(sites, "dr switchover --to b --yes");
-            succeed(sites, "dr reseed --site a --group g1 --yes");
-            succeed(sites, "dr switchover --to a --yes");
+            sites.await("a1", "a", "mirroring");
+            sites.json("a1", "dr switchover --to b --yes");
+            sites.await("a1", "b", "mirroring");
+            sites.json("a1", "dr reseed --site a --group g1 --yes");
+            sites.await("a1", "b", "mirroring");
+            sites.json("a1", "dr switchover --to a --yes");
             try (RocketClient client = ClientVersion.V5_5_0.connect(atA)) {
                 send(client.producer("P"), "after");
             }
             assertStored(atA);
         }
-    }
-
-    private static void succeed(LocalSites sites, String command) {
-        eventually().until(() -> sites.run("a1", command), outcome -> outcome.code() == 0);
     }
 
     @Test
@@ -232,12 +235,13 @@ final class DisasterRecoveryTest {
             String[] nameServers =
                     sites.start("--nodes 1 --groups 2 --strategy sync").split(";", -1);
             sites.json("a1", "dr switchover --to b --group g2 --yes");
-            for (String command : List.of("topic create ", "topic local-first ")) {
-                eventually()
-                        .until(
-                                () -> sites.run("a1", command + TOPIC),
-                                outcome -> outcome.code() == 0);
-            }
+            awaitRouteToSiteB(sites, nameServers[0], "g2");
+            sites.json("a1", "topic create " + TOPIC);
+            eventually()
+                    .until(
+                            () -> sites.run("a1", "topic show " + TOPIC).out(),
+                            queues -> queues.contains("g1/") && queues.contains("g2/"));
+            sites.json("a1", "topic local-first " + TOPIC);
             awaitSendsTo("g1", nameServers[0], "a");
             awaitSendsTo("g2", nameServers[1], "b");
 
@@ -266,6 +270,26 @@ final class DisasterRecoveryTest {
             sites.cluster("kill a1");
             sites.json("b1", "dr failover --to b --yes");
             assertStored(nameServers[1]);
+        }
+    }
+
+    /** Waits until a name server routes a group to its replica on node b1. */
+    private static void awaitRouteToSiteB(LocalSites sites, String nameServer, String group) {
+        try (Waystation client = Waystation.connect(ClientOptions.of(nameServer))) {
+            eventually()
+                    .ignoreExceptions()
+                    .until(
+                            () ->
+                                    sites.json("b1", "broker-group show " + group)
+                                            .at("/0/address")
+                                            .asText()
+                                            .equals(
+                                                    client.admin()
+                                                            .cluster()
+                                                            .brokers()
+                                                            .get(group)
+                                                            .addresses()
+                                                            .get(0L)));
         }
     }
 
@@ -316,10 +340,14 @@ final class DisasterRecoveryTest {
             disk.remove("other");
             eventually()
                     .until(
-                            () ->
-                                    CommandLine.tell(
-                                            a.folder(), "dr", "switchover", "--to=b", "--yes"),
-                            outcome -> outcome.code() == 0);
+                            status,
+                            text ->
+                                    text.contains("mirroring")
+                                            && text.contains("\"lagBytes\":0,")
+                                            && !text.contains("disk is almost full"));
+            CommandLine.Outcome switchover =
+                    CommandLine.tell(a.folder(), "dr", "switchover", "--to=b", "--yes");
+            assertEquals(0, switchover.code(), switchover::toString);
             assertStored(b.nameServer());
         }
     }

@@ -67,6 +67,8 @@ final class DiskPressureDrillTest {
             assertTrue(slow.minOffset(QUEUE) <= CONSUMED);
 
             disk.fill("others", 0);
+            // On a full disk a change can fail until the node has deleted its emergency reserve
+            // file.
             await().until(
                             () -> set(disk, "retentionBytes=1000000"),
                             outcome -> outcome.code() == 0);
@@ -80,6 +82,8 @@ final class DiskPressureDrillTest {
                                 return set(disk, "retentionHours=" + ++hours).code() != 0;
                             });
             disk.remove("others");
+            // Only a successful change shows that the controller and the console write again.
+
             await().until(() -> set(disk, "retentionHours=48"), outcome -> outcome.code() == 0);
             await().until(() -> isStored(producer));
         }

@@ -63,13 +63,17 @@ final class FloatingAddressTest {
             for (int host : HOSTS) {
                 startNode(network, host);
             }
+            awaitHealthy(network);
+            for (String version : VERSIONS) {
+                command(network, "topic create " + topic(version));
+            }
             command(network, "config set group.g1.floatingAddress=" + FLOATING);
             awaitHolder(network, 0);
             for (String version : VERSIONS) {
                 startClient(network, version);
             }
             for (Failure failure : Failure.values()) {
-                command(network, "cluster check");
+                awaitHealthy(network);
                 // Consumers send their first offsets after 10 s.
                 awaitDelivery(System.currentTimeMillis() + 10_000);
                 measure(network, failure);
@@ -189,8 +193,6 @@ final class FloatingAddressTest {
     }
 
     private void startClient(SwitchedNetwork network, String version) throws IOException {
-        String topic = "T" + version.charAt(0);
-        command(network, "topic create " + topic);
         String classPath =
                 Locations.ownClasses()
                         + ":"
@@ -205,22 +207,24 @@ final class FloatingAddressTest {
                 classPath,
                 "io.waystation.system.driver.FailoverProbe",
                 join(host -> address(host) + ":9876", ";"),
-                topic);
+                topic(version));
     }
 
-    /** Repeats a command on the first node until it succeeds. */
-    private void command(SwitchedNetwork network, String arguments) {
+    private static String topic(String version) {
+        return "T" + version.charAt(0);
+    }
+
+    /** Waits until {@code cluster check} passes. */
+    private void awaitHealthy(SwitchedNetwork network) {
         await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(5))
-                .untilAsserted(
-                        () ->
-                                network.run(
-                                        1,
-                                        "'%s' %s --home='%s'"
-                                                .formatted(
-                                                        PROGRAM,
-                                                        arguments,
-                                                        directory.resolve("n1"))));
+                .untilAsserted(() -> command(network, "cluster check"));
+    }
+
+    /** Runs a command once on the first node. It must succeed. */
+    private void command(SwitchedNetwork network, String arguments) throws Exception {
+        network.run(
+                1, "'%s' %s --home='%s'".formatted(PROGRAM, arguments, directory.resolve("n1")));
     }
 
     private static ConditionFactory await() {

@@ -84,7 +84,9 @@ final class GroupLifecycleTest {
         nodes.cluster().start(List.of("n1"), ThreeNodes.LIMIT);
         assertEquals(List.of("a"), groups().findValuesAsText("name"));
         assertFalse(Files.exists(nodes.home("n1").resolve("data/groups/g1")));
-        nodes.await("JMS in its new home", () -> tell("jms put invoices").code() == 0);
+        nodes.awaitStable("n1");
+        nodes.await("JMS in its new home", () -> tell("jms list").code() == 0);
+        run("jms put invoices");
         refused("broker-group create g1", "cannot be used again");
     }
 

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.system.server.CommandLine.Outcome;
-
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -37,24 +35,18 @@ final class GrowingClusterTest {
                 for (String node : OTHERS) {
                     assertEquals(node, nodes.cluster().add(ThreeNodes.LIMIT));
                     nodes.await(
-                            node + " has a replica",
-                            () -> {
-                                Outcome unused =
-                                        nodes.tell(
-                                                FIRST,
-                                                "broker-group",
-                                                "add-replica",
-                                                ThreeNodes.GROUP,
-                                                node);
-                                return inSync(nodes).contains(node);
-                            });
+                            FIRST + " lists " + node,
+                            () ->
+                                    nodes.ask(FIRST, "node", "list")
+                                            .findValuesAsText("id")
+                                            .contains(node));
+                    nodes.awaitStable(FIRST);
+                    nodes.run(FIRST, "broker-group", "add-replica", ThreeNodes.GROUP, node);
+                    nodes.await(node + " is in sync", () -> inSync(nodes).contains(node));
                 }
-                nodes.await("three vote", () -> areThreeVoters(nodes));
-                nodes.await(
-                        "two have to be in sync",
-                        () ->
-                                nodes.tell(FIRST, "config", "set", "group.g1.minInSync=2").code()
-                                        == 0);
+                nodes.run(FIRST, "voter", "add", "n2", "n3");
+                assertEquals(Set.copyOf(ThreeNodes.NAMES), voters(nodes));
+                nodes.run(FIRST, "config", "set", "group.g1.minInSync=2");
                 load.awaitMore();
                 load.check();
             }
@@ -67,16 +59,14 @@ final class GrowingClusterTest {
         }
     }
 
-    /** Requests two more voters and returns whether all three nodes vote. */
-    private static boolean areThreeVoters(ThreeNodes nodes) throws Exception {
-        Outcome unused = nodes.tell(FIRST, "voter", "add", "n2", "n3");
+    private static Set<String> voters(ThreeNodes nodes) {
         Set<String> voting = new HashSet<>();
         for (JsonNode voter : nodes.ask(FIRST, "voter", "list")) {
             if (voter.path("votes").asBoolean()) {
                 voting.add(voter.path("node").asText());
             }
         }
-        return voting.equals(Set.copyOf(ThreeNodes.NAMES));
+        return voting;
     }
 
     private static Set<String> inSync(ThreeNodes nodes) throws Exception {

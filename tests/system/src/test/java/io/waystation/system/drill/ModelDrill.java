@@ -129,8 +129,8 @@ public final class ModelDrill {
     private List<QueueRef> createTopicAndGroup(Waystation own) {
         int perm = QueueData.PERM_READ | QueueData.PERM_WRITE;
         TopicConfig config = new TopicConfig(topic, QUEUES, QUEUES, perm, false);
-        retry(() -> own.admin().putTopic(config));
-        retry(() -> own.admin().putGroup(new SubscriptionGroupConfig(group, RETRIES)));
+        own.admin().putTopic(config);
+        own.admin().putGroup(new SubscriptionGroupConfig(group, RETRIES));
         return PlannedLoad.retry(() -> own.puller(group).queues(topic)).stream()
                 .map(queue -> new QueueRef(topic, queue.brokerName(), queue.queueId()))
                 .toList();
@@ -151,17 +151,8 @@ public final class ModelDrill {
         List<MessageQueue> queues = PlannedLoad.retry(() -> puller.queues(topic));
         MessageQueue queue = queues.get(random.nextInt(queues.size()));
         long offset = random.nextLong(PlannedLoad.retry(() -> puller.maxOffset(queue)) + 1);
-        retry(() -> puller.commit(queue, offset));
+        puller.commit(queue, offset);
         offsets.put(queue, offset);
-    }
-
-    /** Retries an idempotent request until it succeeds. */
-    private static void retry(Runnable request) {
-        PlannedLoad.retry(
-                () -> {
-                    request.run();
-                    return true;
-                });
     }
 
     private void checkOffsets(Puller puller) {

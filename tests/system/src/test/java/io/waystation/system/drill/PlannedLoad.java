@@ -141,7 +141,10 @@ public final class PlannedLoad implements AutoCloseable {
         return texts;
     }
 
-    /** Retries a request until it succeeds or the timeout expires. */
+    /**
+     * Retries a read-only request, which can fail during a failover, until it succeeds or the
+     * timeout expires.
+     */
     static <T> T retry(Supplier<T> request) {
         long startNs = System.nanoTime();
         while (true) {

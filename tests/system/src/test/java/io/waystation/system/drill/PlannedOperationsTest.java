@@ -53,9 +53,6 @@ final class PlannedOperationsTest {
     /** The node that receives the commands. */
     private String console = "n1";
 
-    /** The node that the last preview selected. */
-    private String candidate = "";
-
     @BeforeAll
     void start() {
         nodes.start();
@@ -71,25 +68,18 @@ final class PlannedOperationsTest {
         try (PlannedLoad load = load("handed-over")) {
             for (int i = 0; i < 3; i++) {
                 load.awaitMore();
-                nodes.await("a hand-over is possible", this::isHandOverPossible);
-                String to = candidate;
-                // The hand-over is retried until it succeeds.
-                nodes.await(
-                        to + " is master",
-                        () -> {
-                            Outcome unused = waystation("broker-group", "hand-over", GROUP, to);
-                            return group().path("master").asText().equals(to);
-                        });
                 awaitInSync();
+                String from = master();
+                String to = other(from);
+                JsonNode preview =
+                        query("broker-group", "hand-over", GROUP, to, "--dry-run").get(0);
+                assertEquals(from, preview.path("from").asText(), preview::toString);
+                assertEquals("", preview.path("obstacle").asText());
+                run("broker-group", "hand-over", GROUP, to);
+                assertEquals(to, master());
             }
             load.awaitMore();
-            String master = master();
-            nodes.await(
-                    master + " has handed over",
-                    () -> {
-                        Outcome unused = waystation("node", "hand-over", master);
-                        return !group().path("master").asText().equals(master);
-                    });
+            handOverFromMaster();
             awaitInSync();
             load.awaitMore();
             load.check();
@@ -104,16 +94,12 @@ final class PlannedOperationsTest {
     @EnumSource(ClientVersion.class)
     void clientsWithAStaleRouteKeepSendingAfterAHandOver(ClientVersion version) throws Exception {
         String topic = "known-" + version.name();
+        awaitInSync();
         try (RocketClient client = version.connect(nodes.cluster().nameServers())) {
             Producer producer = client.producer(ProducerOptions.of(topic).pollMs(POLL_MS));
-            nodes.await("the topic is there", () -> isSent(producer, topic));
-            String before = group().path("master").asText();
-            nodes.await(
-                    before + " has handed over",
-                    () -> {
-                        Outcome unused = waystation("node", "hand-over", before);
-                        return !group().path("master").asText().equals(before);
-                    });
+            assertTrue(producer.send(Outgoing.of(topic, "body")).ok());
+            handOverFromMaster();
+            // The first sends still go to the old master, so the application has to retry.
             nodes.await("sends resume", () -> isSent(producer, topic));
         }
     }
@@ -126,104 +112,69 @@ final class PlannedOperationsTest {
         }
     }
 
-    /** Returns whether the preview allows a hand-over from the current master. */
-    private boolean isHandOverPossible() throws Exception {
-        String from = group().path("master").asText();
-        if (from.isEmpty()) {
-            return false;
-        }
-        candidate = other(from);
-        Outcome outcome =
-                waystation("broker-group", "hand-over", GROUP, candidate, "--dry-run", "--json");
-        if (outcome.code() != 0) {
-            return false;
-        }
-        JsonNode preview = ThreeNodes.JSON.readTree(outcome.out()).get(0);
-        return preview.path("from").asText().equals(from)
-                && preview.path("obstacle").asText().isEmpty();
+    /**
+     * Runs {@code node hand-over} for the current master and checks that another node takes over.
+     */
+    private void handOverFromMaster() throws Exception {
+        awaitInSync();
+        String before = master();
+        run("node", "hand-over", before);
+        assertNotEquals(before, master());
     }
 
     @Test
     void aDrainedNodeIsNoMasterThroughRestartsUnderLoadWithoutAFailedSend() throws Exception {
         awaitInSync();
-        nodes.await("a master can be drained", this::isDrainPossible);
-        String drained = candidate;
+        String drained = master();
+        JsonNode preview = query("node", "drain", drained, "--dry-run");
+        assertEquals(List.of(drained), preview.findValuesAsText("from"), preview::toString);
         String second = other(drained);
         String third = other(drained, second);
         console = third;
         try (PlannedLoad load = load("drained")) {
             load.awaitMore();
-            awaitDrained(true, drained);
-            String before = awaitOtherMaster("", drained);
+            setDrained(drained, true);
+            assertNotEquals(drained, master());
             nodes.cluster().restart(drained, ThreeNodes.LIMIT);
-            nodes.await(drained + " is back", () -> group().path("inSync").size() == 3);
-            nodes.await(
-                    before + " has handed over",
-                    () -> {
-                        Outcome unused = waystation("node", "hand-over", before);
-                        return !group().path("master").asText().equals(before);
-                    });
-            assertNotEquals(drained, awaitOtherMaster(""));
-            awaitDrained(true, second);
+            handOverFromMaster();
+            assertNotEquals(drained, master());
+            setDrained(second, true);
+            awaitInSync();
             refused("no other replica of group g1 could be master", "node", "drain", third);
-            awaitDrained(false, second);
-            awaitDrained(false, drained);
+            setDrained(second, false);
+            setDrained(drained, false);
             load.awaitMore();
             load.check();
         }
         awaitInSync();
     }
 
-    /** Returns whether the preview allows draining the current master. */
-    private boolean isDrainPossible() throws Exception {
-        candidate = group().path("master").asText();
-        Outcome outcome = waystation("node", "drain", candidate, "--dry-run", "--json");
-        if (outcome.code() != 0) {
-            return false;
-        }
-        JsonNode planned = ThreeNodes.JSON.readTree(outcome.out());
-        return planned.size() == 1 && planned.get(0).path("from").asText().equals(candidate);
-    }
-
-    private String awaitOtherMaster(String... than) throws Exception {
-        nodes.await(
-                "another master than " + List.of(than),
-                () -> {
-                    candidate = group().path("master").asText();
-                    return !List.of(than).contains(candidate);
-                });
-        return candidate;
-    }
-
-    /** Drains or undrains the node, and retries until that succeeds. */
-    private void awaitDrained(boolean isWanted, String node) throws Exception {
-        nodes.await(
-                node + (isWanted ? " is drained" : " is no longer drained"),
-                () -> {
-                    Outcome unused = waystation("node", isWanted ? "drain" : "undrain", node);
-                    for (JsonNode each : ask("node", "list")) {
-                        if (each.path("id").asText().equals(node)) {
-                            return each.path("drained").asBoolean() == isWanted;
-                        }
-                    }
-                    return false;
-                });
+    private void setDrained(String node, boolean isDrained) {
+        awaitInSync();
+        run("node", isDrained ? "drain" : "undrain", node);
+        JsonNode row =
+                query("node", "list")
+                        .valueStream()
+                        .filter(each -> each.path("id").asText().equals(node))
+                        .findFirst()
+                        .orElseThrow();
+        assertEquals(isDrained, row.path("drained").asBoolean(), row::toString);
     }
 
     @Test
     void aReplicaIsRemovedAndAnotherAddedUnderLoadWithoutAFailedSend() throws Exception {
         awaitInSync();
-        String removed = awaitOtherMaster("");
+        String removed = master();
         String second = other(removed);
         console = second;
         try (PlannedLoad load = load("removed")) {
             load.awaitMore();
-            awaitMember(false, removed);
+            setMember(removed, false);
             assertFalse(names(group(), "inSync").contains(removed), "it has left the set");
             nodes.await(
                     "a second one cannot be removed",
                     () ->
-                            ask("broker-group", "remove-replica", GROUP, second, "--dry-run")
+                            query("broker-group", "remove-replica", GROUP, second, "--dry-run")
                                     .get(0)
                                     .path("obstacle")
                                     .asText()
@@ -234,7 +185,7 @@ final class PlannedOperationsTest {
                     () -> Files.isDirectory(groups.resolve(GROUP + ".removed-1")));
             assertFalse(Files.exists(groups.resolve(GROUP)), "nothing is left in its place");
             load.awaitMore();
-            awaitMember(true, removed);
+            setMember(removed, true);
             awaitInSync();
             assertTrue(Files.exists(groups.resolve(GROUP)), "the replica was created again");
             load.awaitMore();
@@ -242,15 +193,12 @@ final class PlannedOperationsTest {
         }
     }
 
-    /** Adds or removes the node's replica, and retries until that succeeds. */
-    private void awaitMember(boolean isWanted, String node) throws Exception {
-        nodes.await(
-                node + (isWanted ? " is a member" : " is no member"),
-                () -> {
-                    String command = isWanted ? "add-replica" : "remove-replica";
-                    Outcome unused = waystation("broker-group", command, GROUP, node);
-                    return names(group(), "members").contains(node) == isWanted;
-                });
+    /** Adds or removes the node's replica. */
+    private void setMember(String node, boolean isMember) {
+        nodes.awaitStable(console);
+        run("broker-group", isMember ? "add-replica" : "remove-replica", GROUP, node);
+        JsonNode group = group();
+        assertEquals(isMember, names(group, "members").contains(node), group::toString);
     }
 
     @Test
@@ -259,20 +207,20 @@ final class PlannedOperationsTest {
         try (PlannedLoad load = load("another-strategy")) {
             for (String strategy : List.of("async", "raft", "sync")) {
                 load.awaitMore();
-                awaitStrategy(strategy);
+                setStrategy(strategy);
                 load.awaitMore();
             }
             load.check();
         }
     }
 
-    /** Sets the strategy, and retries until every replica has applied it. */
-    private void awaitStrategy(String wanted) throws Exception {
+    /** Sets the strategy and waits until every replica has applied it. */
+    private void setStrategy(String wanted) throws Exception {
+        run("config", "set", STRATEGY + "=" + wanted);
         nodes.await(
-                "every replica goes by " + wanted,
+                "every replica has applied " + wanted,
                 () -> {
-                    Outcome unused = waystation("config", "set", STRATEGY + "=" + wanted);
-                    for (JsonNode entry : ask("config", "show").path("entries")) {
+                    for (JsonNode entry : query("config", "show").path("entries")) {
                         if (entry.path("key").asText().equals(STRATEGY)) {
                             JsonNode actual = entry.path("actual");
                             return ThreeNodes.NAMES.stream()
@@ -286,30 +234,31 @@ final class PlannedOperationsTest {
 
     @Test
     void nodesAreRestartedOneAfterTheOtherUnderLoadWithoutAFailedSend() throws Exception {
+        awaitInSync();
         try (PlannedLoad load = load("restarted")) {
             load.awaitMore();
             String before = group().path("term").asText();
-            // The restart is repeated if no master had time to hand over.
-            nodes.await(
-                    "a master hands over before it stops",
-                    () -> {
-                        nodes.restartRolling();
-                        return handedOverAtStop();
-                    });
+            long handOvers = handOversAtStop();
+            nodes.restartRolling();
+            assertTrue(handOversAtStop() > handOvers, "a master hands over before it stops");
             assertFalse(group().path("term").asText().equals(before), "a master was restarted");
             load.awaitMore();
             load.check();
         }
     }
 
-    private boolean handedOverAtStop() throws IOException {
+    /** Returns how often the nodes have logged a hand-over during their shutdown. */
+    private long handOversAtStop() throws IOException {
+        long count = 0;
         for (String node : ThreeNodes.NAMES) {
             Path log = nodes.home(node).resolve("log/waystation.log");
-            if (Files.readString(log).contains("Group g1 was handed over")) {
-                return true;
-            }
+            count +=
+                    Files.readString(log)
+                            .lines()
+                            .filter(line -> line.contains("Group g1 was handed over"))
+                            .count();
         }
-        return false;
+        return count;
     }
 
     @Test
@@ -323,27 +272,25 @@ final class PlannedOperationsTest {
         String killed = other(master);
         nodes.cluster().kill(killed);
         nodes.await(killed + " has left the in-sync set", () -> group().path("inSync").size() == 2);
+        nodes.cluster().awaitMasters(ThreeNodes.LIMIT);
         handOverIsRefused(killed + " cannot become master of g1: it is not in sync", GROUP, killed);
         nodes.cluster().restart(killed, ThreeNodes.LIMIT);
         awaitInSync();
     }
 
-    private void handOverIsRefused(String why, String group, String node) throws Exception {
+    private void handOverIsRefused(String why, String group, String node) {
         refused(why, "broker-group", "hand-over", group, node);
     }
 
-    /** Repeats a command until it is refused with the given reason. */
-    private void refused(String why, String... command) throws Exception {
-        nodes.await(
-                "refused: " + why,
-                () -> {
-                    Outcome outcome = waystation(command);
-                    return outcome.code() == 1 && outcome.err().contains(why);
-                });
+    /** Checks that a command is refused with the given reason. */
+    private void refused(String why, String... command) {
+        Outcome outcome = nodes.tell(console, command);
+        assertEquals(1, outcome.code(), outcome::toString);
+        assertTrue(outcome.err().contains(why), outcome::toString);
     }
 
-    private JsonNode group() throws Exception {
-        return ask("broker-group", "list").get(0);
+    private JsonNode group() {
+        return query("broker-group", "list").get(0);
     }
 
     /** Waits until the group has a master and returns its node. */
@@ -370,29 +317,19 @@ final class PlannedOperationsTest {
         return others.getFirst();
     }
 
-    private void awaitInSync() throws Exception {
-        nodes.await(
-                "all replicas are in sync",
-                () -> {
-                    JsonNode now = group();
-                    int there = 0;
-                    for (JsonNode replica : now.path("replicas")) {
-                        there += replica.path("electable").asBoolean() ? 1 : 0;
-                        there -= replica.path("state").asText().equals("SILENT") ? 1 : 0;
-                    }
-                    return there == 3 && !now.path("master").asText().isEmpty();
-                });
+    private void awaitInSync() {
+        nodes.awaitInSync(console);
     }
 
     private PlannedLoad load(String topic) {
         return new PlannedLoad(nodes.cluster().nameServers(), topic);
     }
 
-    private JsonNode ask(String... command) throws Exception {
+    private JsonNode query(String... command) {
         return nodes.ask(console, command);
     }
 
-    private Outcome waystation(String... command) throws Exception {
-        return nodes.tell(console, command);
+    private void run(String... command) {
+        nodes.run(console, command);
     }
 }

@@ -58,16 +58,10 @@ final class QuarantineCommandTest {
     private static final String TOPIC = "Divergent";
     private static final Duration TIMEOUT = ThreeNodes.LIMIT;
     private static final int REPLICATED_MESSAGES = 50;
-    private static final int ROUNDS_MAX = 10;
+
     private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(3);
     private static final int PULLED_MAX = 32;
     private static final ObjectMapper JSON = new ObjectMapper();
-
-    /**
-     * The timeout for a commit, well above the time after which a slow replica leaves the in-sync
-     * set.
-     */
-    private static final Duration COMMITTED = Duration.ofSeconds(40);
 
     /**
      * The cluster allows a long replication lag, so that a slow machine does not shrink the in-sync
@@ -99,7 +93,9 @@ final class QuarantineCommandTest {
 
     @Test
     void anUnreplicatedTailIsListedExportedAndRepublishedOnce() throws Exception {
-        loseMessages();
+        String oldMaster = nodes.master();
+        sendWhileKillingSlaves(oldMaster);
+        failOver(oldMaster);
         Map<String, Integer> before = read();
         Set<String> lost = lost(before);
         assertFalse(lost.isEmpty(), "a master acknowledges while its lease holds");
@@ -116,14 +112,16 @@ final class QuarantineCommandTest {
         assertEquals(before, read(before.keySet()), "a preview changes nothing");
         Set<String> all = new HashSet<>(before.keySet());
         all.addAll(tail.bodies());
-        republish(tail, all);
+        nodes.run(tail.node(), command("republish", tail.id()));
         assertOnce(all);
         assertEquals(Map.of("stored already", messages), results(tail));
         assertOnce(all);
 
         assertFails(2, "--yes", waystation(tail.node(), "remove", tail.id()));
-        remove(tail);
-        awaitSays("no quarantined tail", tail.node(), "republish", tail.id());
+        Outcome removed = waystation(tail.node(), "remove", tail.id(), "--yes");
+        assertEquals(0, removed.code(), removed::toString);
+        assertFalse(query(tail.node(), "list").findValuesAsText("id").contains(tail.id()));
+        assertFails(1, "no quarantined tail", waystation(tail.node(), "republish", tail.id()));
         checkAudit(tail);
     }
 
@@ -141,18 +139,6 @@ final class QuarantineCommandTest {
             assertTrue(
                     cutOff.contains(tail.node() + "=" + tail.row().path("messages").asInt()),
                     cutOff);
-        }
-    }
-
-    /**
-     * Fails over from a master with unreplicated messages, and repeats that until a message is
-     * lost.
-     */
-    private void loseMessages() throws Exception {
-        for (int round = 0; round < ROUNDS_MAX && (round == 0 || lost(read()).isEmpty()); round++) {
-            String old = nodes.master();
-            sendWhileKillingSlaves(old);
-            failOver(old);
         }
     }
 
@@ -191,24 +177,22 @@ final class QuarantineCommandTest {
     private void sendWhileKillingSlaves(String master) throws Exception {
         try (Waystation client = nodes.connect()) {
             try (Producer producer = producer(client, TIMEOUT)) {
-                // A readable message is committed, so every replica has it.
-                await().atMost(TIMEOUT)
-                        .until(
-                                () -> {
-                                    for (int i = 0; i < REPLICATED_MESSAGES; i++) {
-                                        isSent(producer);
-                                    }
-                                    return read().size() >= REPLICATED_MESSAGES;
-                                });
+                for (int i = 0; i < REPLICATED_MESSAGES; i++) {
+                    send(producer);
+                }
             }
-            Thread kill =
-                    Thread.ofPlatform().start(() -> others(master).forEach(nodes.cluster()::kill));
+            // A readable message is committed, so every replica has it.
+            assertOnce(acknowledged);
             try (Producer producer = producer(client, REFUSAL_TIMEOUT)) {
+                // The producer must be connected before the kill, after which the lease is short.
+                send(producer);
+                Thread kill =
+                        Thread.ofPlatform().start(() -> nodes.cluster().killAll(others(master)));
                 while (isSent(producer) || kill.isAlive()) {
                     // Send until the slaves are dead and the master refuses.
                 }
+                kill.join();
             }
-            kill.join();
         }
         nodes.cluster().kill(master);
     }
@@ -223,11 +207,16 @@ final class QuarantineCommandTest {
                         .resendUncertain(false));
     }
 
-    private boolean isSent(Producer producer) {
+    private void send(Producer producer) {
         String body = "body " + sent++;
+        producer.send(Message.of(TOPIC, body));
+        acknowledged.add(body);
+    }
+
+    private boolean isSent(Producer producer) {
         try {
-            producer.send(Message.of(TOPIC, body));
-            return acknowledged.add(body);
+            send(producer);
+            return true;
         } catch (WaystationException refused) {
             return false;
         }
@@ -245,7 +234,7 @@ final class QuarantineCommandTest {
         cluster.start(others(old), TIMEOUT);
         cluster.awaitMasters(TIMEOUT);
         cluster.start(List.of(old), TIMEOUT);
-        cluster.awaitInSync(TIMEOUT);
+        nodes.awaitInSync(old);
     }
 
     private void assertOnce(Set<String> bodies) {
@@ -294,18 +283,9 @@ final class QuarantineCommandTest {
 
     /** Exports a tail and returns its message bodies. */
     private List<String> export(String node, String id) throws Exception {
-        // Each attempt needs a new directory, because a failed one may leave a partial export.
-        Outcome outcome =
-                await().atMost(TIMEOUT)
-                        .until(
-                                () -> {
-                                    Path out =
-                                            Files.createTempDirectory(nodes.home(node), "exported");
-                                    return waystation(
-                                            node, "export", id, "--out", out.toString(), "--json");
-                                },
-                                answer -> answer.code() == 0);
-        Path file = Path.of(only(JSON.readTree(outcome.out())).path("file").asText());
+        Path out = Files.createTempDirectory(nodes.home(node), "exported");
+        JsonNode exported = nodes.run(node, command("export", id, "--out", out.toString()));
+        Path file = Path.of(only(exported).path("file").asText());
         List<String> bodies = new ArrayList<>();
         for (String line : Files.readAllLines(file)) {
             JsonNode message = JSON.readTree(line);
@@ -319,46 +299,12 @@ final class QuarantineCommandTest {
         return bodies;
     }
 
-    /** Republishes the tail, and retries until all the given bodies are readable. */
-    private void republish(Tail tail, Set<String> all) {
-        await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                waystation(tail.node(), "republish", tail.id()).code() == 0
-                                        && isKept(all));
-    }
-
-    /**
-     * Returns whether the bodies become readable within the commit timeout. Republishing earlier
-     * would duplicate uncommitted messages.
-     */
-    private boolean isKept(Set<String> bodies) {
-        long startNs = System.nanoTime();
-        while (!read().keySet().containsAll(bodies)) {
-            if (System.nanoTime() - startNs > COMMITTED.toNanos()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Removes the tail, and retries until it is no longer listed. */
-    private void remove(Tail tail) {
-        await().atMost(TIMEOUT)
-                .until(
-                        () -> {
-                            Outcome unused = waystation(tail.node(), "remove", tail.id(), "--yes");
-                            return query(tail.node(), "list").findValuesAsText("id").stream()
-                                    .noneMatch(tail.id()::equals);
-                        });
-    }
-
     /** Runs {@code quarantine republish} and returns the number of messages for each result. */
     private Map<String, Integer> results(Tail tail, String... more) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("republish", tail.id()));
         arguments.addAll(List.of(more));
         Map<String, Integer> results = new TreeMap<>();
-        for (JsonNode row : query(tail.node(), arguments.toArray(String[]::new))) {
+        for (JsonNode row : nodes.run(tail.node(), command(arguments.toArray(String[]::new)))) {
             assertEquals(TOPIC, row.path("topic").asText());
             results.put(row.path("result").asText(), row.path("messages").asInt());
         }
@@ -389,14 +335,6 @@ final class QuarantineCommandTest {
 
     private static String[] command(String... arguments) {
         return Stream.concat(Stream.of("quarantine"), Stream.of(arguments)).toArray(String[]::new);
-    }
-
-    /** Repeats a command until it is refused with the given reason. */
-    private void awaitSays(String why, String node, String... arguments) {
-        Outcome outcome =
-                await().atMost(TIMEOUT)
-                        .until(() -> waystation(node, arguments), it -> it.err().contains(why));
-        assertEquals(1, outcome.code(), outcome::toString);
     }
 
     private static void assertFails(int code, String what, Outcome outcome) {

@@ -1,10 +1,9 @@
 package io.waystation.system.drill;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
-import io.waystation.system.server.CommandLine.Outcome;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,17 +46,18 @@ final class RaftOperationsTest {
 
     @Test
     void theMastersReplicaIsRemovedAndAddedAgainUnderLoadWithoutAFailedSend() throws Exception {
+        nodes.awaitInSync("n1");
         String removed = nodes.master();
         String console = other(removed);
         Path groups = nodes.home(removed).resolve("data/groups");
         try (PlannedLoad load = new PlannedLoad(nodes.cluster().nameServers(), "removed")) {
             load.awaitMore();
-            awaitMember(false, removed, console);
+            setMember(removed, false, console);
             nodes.await(
                     removed + " keeps its data aside",
                     () -> Files.isDirectory(groups.resolve(GROUP + ".removed-1")));
             load.awaitMore();
-            awaitMember(true, removed, console);
+            setMember(removed, true, console);
             assertTrue(Files.exists(groups.resolve(GROUP)), "the replica was created again");
             awaitInSync(console);
             load.awaitMore();
@@ -65,15 +65,13 @@ final class RaftOperationsTest {
         }
     }
 
-    /** Adds or removes the node's replica, and retries until that succeeds. */
-    private void awaitMember(boolean isWanted, String node, String console) throws Exception {
-        String command = isWanted ? "add-replica" : "remove-replica";
-        nodes.await(
-                command + " " + node,
-                () -> {
-                    Outcome unused = nodes.tell(console, "broker-group", command, GROUP, node);
-                    return names(group(console), "members").contains(node) == isWanted;
-                });
+    /** Adds or removes the node's replica, with a command to the node {@code console}. */
+    private void setMember(String node, boolean isMember, String console) throws Exception {
+        nodes.awaitStable(console);
+        nodes.run(
+                console, "broker-group", isMember ? "add-replica" : "remove-replica", GROUP, node);
+        JsonNode group = group(console);
+        assertEquals(isMember, names(group, "members").contains(node), group::toString);
     }
 
     private void awaitInSync(String console) throws Exception {

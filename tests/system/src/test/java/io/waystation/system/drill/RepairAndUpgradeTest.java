@@ -48,7 +48,8 @@ final class RepairAndUpgradeTest {
             cluster.add(ThreeNodes.LIMIT);
             expect(0, "", "send", "T", "before");
             await(1, "loses its quorum with any of these nodes: n1", "cluster", "check");
-            await(1, "--allow-downtime", "cluster", "upgrade", "--all");
+            await(1, "--allow-downtime", "cluster", "upgrade", "--all", "--dry-run");
+            expect(1, "--allow-downtime", "cluster", "upgrade", "--all");
             expect(1, "refuse or degrade", "cluster", "repair", "--below-min-zones=yes");
             expect(0, "n1+n2+n3", "cluster", "repair", "--dry-run");
             expect(1, "any node: no", "cluster", "check");
@@ -82,7 +83,8 @@ final class RepairAndUpgradeTest {
         Path settings = directory.resolve("n2/etc/waystation.properties");
         String valid = Files.readString(settings);
         Files.writeString(settings, valid + "store.flush = never\n");
-        await(1, "stopped at node n2", "cluster", "upgrade", "--node-timeout=15");
+        await(0, "", "cluster", "upgrade", "--dry-run");
+        expect(1, "stopped at node n2", "cluster", "upgrade", "--node-timeout=15");
         assertEquals(List.of("1.0", "", "1.0"), runningReleases());
         expect(1, "Unreachable nodes: n2", "cluster", "upgrade");
 

@@ -149,6 +149,7 @@ final class SiteLinkFaultsTest {
             load.awaitMoreIn("g1");
 
             succeed("a1", "dr", "reseed", "--site=b", "--group=g1", "--yes");
+            eventually().until(() -> link("a1").path("state").asText(), "mirroring"::equals);
             succeed("a1", "dr", "switchover", "--to=b", "--yes");
             load.awaitMoreIn("g1");
             assertEquals(Set.of(), load.missing(nameServers[1]));
@@ -182,15 +183,19 @@ final class SiteLinkFaultsTest {
     }
 
     private JsonNode link(String node) throws IOException {
-        return ThreeNodes.JSON.readTree(succeed(node, "dr", "status", "--json")).path(0);
+        CommandLine.Outcome status =
+                eventually()
+                        .until(
+                                () ->
+                                        CommandLine.tell(
+                                                directory.resolve(node), "dr", "status", "--json"),
+                                outcome -> outcome.code() == 0);
+        return ThreeNodes.JSON.readTree(status.out()).path(0);
     }
 
-    private String succeed(String node, String... command) {
-        return eventually()
-                .until(
-                        () -> CommandLine.tell(directory.resolve(node), command),
-                        outcome -> outcome.code() == 0)
-                .out();
+    private void succeed(String node, String... command) {
+        CommandLine.Outcome outcome = CommandLine.tell(directory.resolve(node), command);
+        assertEquals(0, outcome.code(), outcome::toString);
     }
 
     private static ConditionFactory eventually() {

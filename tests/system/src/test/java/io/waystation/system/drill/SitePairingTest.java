@@ -3,6 +3,8 @@ package io.waystation.system.drill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outcome;
@@ -56,32 +58,53 @@ final class SitePairingTest {
                             .contains("west"));
             west.cluster().restart(NODE, ThreeNodes.LIMIT);
             east.cluster().restart(NODE, ThreeNodes.LIMIT);
-            east.ask(NODE, "topic", "create", TOPIC);
-            east.ask(NODE, "dr", "reseed", "--site=west", "--group=g1", "--yes");
-            east.ask(NODE, "dr", "switchover", "--to=west", "--yes");
+            // In each of these states, both sites have a master and the link is connected.
+            awaitLink(east, "unlinked", "blocked", "mirroring");
+            east.run(NODE, "topic", "create", TOPIC);
+            east.run(NODE, "dr", "reseed", "--site=west", "--group=g1", "--yes");
+            awaitLink(east, "mirroring");
+            east.run(NODE, "dr", "switchover", "--to=west", "--yes");
 
             east.cluster().kill(NODE);
             sendDeferred(west);
             west.cluster().kill(NODE);
             east.cluster().restart(NODE, ThreeNodes.LIMIT);
-            east.ask(NODE, "dr", "failover", "--to=east", "--yes");
+            // Without --yes the command only previews, and names a position once east has a master.
+            east.await(
+                    "a failover preview",
+                    () ->
+                            east.tell(NODE, "dr", "failover", "--to=east")
+                                    .err()
+                                    .contains("keeps its log"));
+            east.run(NODE, "dr", "failover", "--to=east", "--yes");
             west.cluster().restart(NODE, ThreeNodes.LIMIT);
-            west.await(
-                    "the seeding",
-                    () -> west.ask(NODE, "dr", "status").toString().contains("mirroring"));
+            awaitLink(west, "mirroring");
 
             String tail = west.ask(NODE, "quarantine", "list").at("/0/id").asText();
-            String first = west.ask(NODE, "quarantine", "republish", tail).toString();
+            // The preview succeeds once this site can reach the group's master.
+            JsonNode unused = west.ask(NODE, "quarantine", "republish", tail, "--dry-run");
+            String first = west.run(NODE, "quarantine", "republish", tail).toString();
             assertTrue(first.contains("not due yet"), first);
             try (RocketClient client = ClientVersion.V5_5_0.connect(east.cluster().nameServers())) {
                 awaitBodies(client);
             }
             List<String> repeated =
-                    west.ask(NODE, "quarantine", "republish", tail).findValuesAsText("result");
+                    west.run(NODE, "quarantine", "republish", tail).findValuesAsText("result");
             assertTrue(
                     repeated.contains("stored already") && !repeated.contains("stored"),
                     repeated::toString);
         }
+    }
+
+    /** Waits until a site reports east as the primary, and one of the given link states. */
+    private static void awaitLink(ThreeNodes site, String... states) {
+        Awaitility.await()
+                .atMost(ThreeNodes.LIMIT)
+                .until(
+                        () -> site.ask(NODE, "dr", "status").path(0),
+                        link ->
+                                link.path("primary").asText().equals("east")
+                                        && List.of(states).contains(link.path("state").asText()));
     }
 
     private static void sendDeferred(ThreeNodes site) {

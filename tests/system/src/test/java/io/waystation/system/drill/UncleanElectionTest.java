@@ -56,8 +56,8 @@ final class UncleanElectionTest {
     @BeforeEach
     void start() {
         nodes.start();
-        JsonNode unused =
-                nodes.ask(WITNESS, "broker-group", "remove-replica", ThreeNodes.GROUP, WITNESS);
+        nodes.awaitInSync(WITNESS);
+        nodes.run(WITNESS, "broker-group", "remove-replica", ThreeNodes.GROUP, WITNESS);
     }
 
     @AfterEach
@@ -86,7 +86,7 @@ final class UncleanElectionTest {
         long lostMax = preview.path("lostMax").asLong();
         assertEquals(
                 survivor,
-                nodes.ask(WITNESS, Runbook.command("No in-sync replica", ThreeNodes.GROUP))
+                nodes.run(WITNESS, Runbook.command("No in-sync replica", ThreeNodes.GROUP))
                         .get(0)
                         .path("master")
                         .asText());
@@ -134,19 +134,12 @@ final class UncleanElectionTest {
                 .get(0);
     }
 
-    private void refused(String why) throws Exception {
-        nodes.await(
-                "refused: " + why,
-                () -> {
-                    Outcome outcome =
-                            nodes.tell(
-                                    WITNESS,
-                                    "broker-group",
-                                    "elect-unclean",
-                                    ThreeNodes.GROUP,
-                                    "--yes");
-                    return outcome.code() == 1 && outcome.err().contains(why);
-                });
+    private void refused(String why) {
+        nodes.awaitStable(WITNESS);
+        Outcome outcome =
+                nodes.tell(WITNESS, "broker-group", "elect-unclean", ThreeNodes.GROUP, "--yes");
+        assertEquals(1, outcome.code(), outcome::toString);
+        assertTrue(outcome.err().contains(why), outcome::toString);
     }
 
     private static Set<String> bodies(String name, int count) {
