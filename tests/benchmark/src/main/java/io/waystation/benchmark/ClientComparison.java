@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** Two clients in turn under the same node. */
+/** Benchmarks Waystation's client and RocketMQ's client alternately against the same node. */
 @Command(
         name = "clients",
         mixinStandardHelpOptions = true,
@@ -32,7 +32,7 @@ import java.util.concurrent.Callable;
                         + " of its own, interleaved rounds; prints medians and ratios.")
 final class ClientComparison implements Callable<Integer> {
 
-    /** Whose client. */
+    /** The client implementation under test. */
     enum Kind {
         ROCKETMQ,
         OWN;
@@ -45,7 +45,7 @@ final class ClientComparison implements Callable<Integer> {
         }
     }
 
-    /** What it does. */
+    /** The workload that a client runs. */
     enum Load {
         SYNC_1(1),
         SYNC_16(16),
@@ -68,7 +68,10 @@ final class ClientComparison implements Callable<Integer> {
         }
     }
 
-    /** One run; processor time of the client and of the server in seconds per million messages. */
+    /**
+     * The result of one run. The CPU times of the client and the server are in seconds per million
+     * messages.
+     */
     record Result(
             Load load,
             Kind kind,
@@ -77,8 +80,8 @@ final class ClientComparison implements Callable<Integer> {
             double serverCpuPerMillion,
             long failed) {}
 
-    /** Ends the name of the group that consumes before anything counts. */
-    static final String WARMING = "-warm";
+    /** The name suffix of the consumer group that runs the warm-up. */
+    static final String WARM_UP_SUFFIX = "-warm";
 
     private static final int SET_MESSAGE_REQUEST_MODE = 401;
     private static final String BACKLOG = "T-backlog";
@@ -135,14 +138,14 @@ final class ClientComparison implements Callable<Integer> {
         return 0;
     }
 
-    /** Sends what is consumed later. */
+    /** Sends the backlog that the consumer workloads read. */
     private void fill(String nameServer) throws Exception {
         try (ClientLoad load = new OwnClientLoad(nameServer)) {
             ClientRun.fill(load, BACKLOG, consumed);
         }
     }
 
-    private static void askByPop(MessageServer server, String group) {
+    private static void enablePop(MessageServer server, String group) {
         String body =
                 "{\"topic\":\"%s\",\"consumerGroup\":\"%s\",\"mode\":\"POP\",\"popShareQueueNum\":0}"
                         .formatted(BACKLOG, group);
@@ -174,8 +177,8 @@ final class ClientComparison implements Callable<Integer> {
                                 ClientRun.class.getName()));
         String group = "G-" + load + "-" + kind + "-" + round;
         if (load == Load.POP) {
-            askByPop(server, group);
-            askByPop(server, group + WARMING);
+            enablePop(server, group);
+            enablePop(server, group + WARM_UP_SUFFIX);
         }
         command.addAll(List.of(kind.name(), server.nameServer(), load.name(), topic, group));
         command.addAll(List.of("" + warmUpSeconds, "" + seconds, "" + consumed));
@@ -200,7 +203,7 @@ final class ClientComparison implements Callable<Integer> {
         }
     }
 
-    /** Each client with the Netty that it comes with. */
+    /** Returns the class path for a client, with the Netty version that the client ships with. */
     private static String classPath(Kind kind) {
         Path root = Locations.root();
         String own = root.resolve("tests/benchmark/target/classes").toString();
@@ -240,7 +243,7 @@ final class ClientComparison implements Callable<Integer> {
     }
 
     private Result median(Load load, Kind kind) {
-        return Report.middle(
+        return Report.medianRun(
                 results.stream().filter(it -> it.load() == load && it.kind() == kind),
                 Result::perSecond);
     }

@@ -3,28 +3,33 @@ package io.waystation.benchmark;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
-/** One client under load, in a process of its own. */
+/**
+ * The operations that a benchmark runs on a client library. Each client runs in a separate process.
+ */
 interface ClientLoad extends AutoCloseable {
 
-    /** Sends and waits for the answer. */
+    /** Sends a message and waits for the response. */
     void send(String topic, byte[] body) throws Exception;
 
     /**
-     * Sends.
+     * Sends a message asynchronously.
      *
-     * @param answered is told whether the message is stored
+     * @param callback receives true if the message was stored, and false otherwise
      */
-    void sendAsync(String topic, byte[] body, Consumer<Boolean> answered) throws Exception;
-
-    /** Consumes a topic from its first message on until so many are consumed. */
-    void consume(String topic, String group, CountDownLatch left) throws Exception;
+    void sendAsync(String topic, byte[] body, Consumer<Boolean> callback) throws Exception;
 
     /**
-     * The same by POP, each message acknowledged.
-     *
-     * @param group that asks by POP for the topic
+     * Consumes a topic from the earliest offset, counting the latch down for each message until it
+     * reaches zero.
      */
-    void pop(String topic, String group, CountDownLatch left) throws Exception;
+    void consume(String topic, String group, CountDownLatch remaining) throws Exception;
+
+    /**
+     * Consumes a topic with POP and acknowledges each message, until the latch reaches zero.
+     *
+     * @param group a consumer group whose request mode for the topic is POP
+     */
+    void pop(String topic, String group, CountDownLatch remaining) throws Exception;
 
     @Override
     void close();

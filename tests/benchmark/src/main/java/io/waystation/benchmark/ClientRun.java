@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /**
- * The process of one client: warms up, measures, prints one line {@code RESULT messages seconds
- * cpuSeconds failed serverCpuSeconds}. Started by {@link ClientComparison}.
+ * The main class of a client process that {@link ClientComparison} starts. It warms up, measures,
+ * and prints the line {@code RESULT messages seconds cpuSeconds failed serverCpuSeconds}.
  */
 final class ClientRun {
     private static final int IN_FLIGHT = 1024;
@@ -37,8 +37,9 @@ final class ClientRun {
     }
 
     /**
-     * Arguments: client, name server, mode (a name of {@link ClientComparison.Load}), topic, group,
-     * warm-up seconds, measured seconds, messages to consume, process of the server.
+     * Runs one workload. The arguments are: client kind, name server, workload (a {@link
+     * ClientComparison.Load} name), topic, group, warm-up seconds, measured seconds, number of
+     * messages to consume, and the server's process id.
      */
     public static void main(String[] arguments) throws Exception {
         ClientComparison.Kind kind = ClientComparison.Kind.valueOf(arguments[0]);
@@ -60,7 +61,9 @@ final class ClientRun {
         System.exit(0);
     }
 
-    /** Sends until so many messages are stored; what fails is made up for. */
+    /**
+     * Sends until at least {@code count} messages are stored, replacing failed sends with new ones.
+     */
     static void fill(ClientLoad load, String topic, int count) throws Exception {
         ClientRun run = new ClientRun(load, topic, ProcessHandle.current().pid());
         run.pipeline(() -> run.stored.sum() < count && run.failed.sum() < count);
@@ -69,7 +72,7 @@ final class ClientRun {
         }
     }
 
-    /** What is measured. */
+    /** The operation to measure. */
     private interface Work {
         void run() throws Exception;
     }
@@ -96,14 +99,14 @@ final class ClientRun {
                         + (server.cpuSeconds() - serverCpuSeconds));
     }
 
-    /** A way to consume a topic. */
+    /** A method of consuming a topic: pull or POP. */
     private interface Consumption {
-        void run(String topic, String group, CountDownLatch left) throws Exception;
+        void run(String topic, String group, CountDownLatch remaining) throws Exception;
     }
 
     private void consume(Consumption consumption, String group, int count) throws Exception {
-        // The first group warms client and server up, the second one counts.
-        consumption.run(topic, group + ClientComparison.WARMING, new CountDownLatch(count));
+        // The first group warms up the client and the server; only the second group is measured.
+        consumption.run(topic, group + ClientComparison.WARM_UP_SUFFIX, new CountDownLatch(count));
         stored.add(count);
         measure(() -> consumption.run(topic, group, new CountDownLatch(count)));
     }
@@ -136,15 +139,15 @@ final class ClientRun {
         }
     }
 
-    private void pipeline(BooleanSupplier goesOn) throws Exception {
+    private void pipeline(BooleanSupplier shouldContinue) throws Exception {
         Semaphore inFlight = new Semaphore(IN_FLIGHT);
-        while (goesOn.getAsBoolean()) {
+        while (shouldContinue.getAsBoolean()) {
             inFlight.acquire();
             load.sendAsync(
                     topic,
                     body,
-                    well -> {
-                        (well ? stored : failed).increment();
+                    succeeded -> {
+                        (succeeded ? stored : failed).increment();
                         inFlight.release();
                     });
         }

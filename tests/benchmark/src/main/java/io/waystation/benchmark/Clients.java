@@ -15,15 +15,18 @@ import org.apache.rocketmq.common.message.MessageExt;
 
 import java.util.UUID;
 
-/** The clients that every measurement uses. */
+/** Creates the RocketMQ clients that the benchmarks use. */
 final class Clients {
     private static final int QUEUES = 8;
     private static final int TIMEOUT_MS = 10_000;
-    private static final int CONSUMED_AT_ONCE = 32;
+    private static final int CONSUME_BATCH_SIZE = 32;
 
     private Clients() {}
 
-    /** A started producer whose topics get eight queues; it never sends again by itself. */
+    /**
+     * Returns a started producer that creates topics with eight queues and does not retry failed
+     * sends.
+     */
     static DefaultMQProducer producer(String nameServer) {
         DefaultMQProducer producer = new DefaultMQProducer("P-benchmark");
         configure(producer, nameServer);
@@ -35,7 +38,9 @@ final class Clients {
         return producer;
     }
 
-    /** A started producer of transactions that never says how they end. */
+    /**
+     * Returns a started transactional producer that never commits or rolls back its transactions.
+     */
     static TransactionMQProducer undecidedProducer(String nameServer) {
         TransactionMQProducer producer = new TransactionMQProducer("P-undecided");
         configure(producer, nameServer);
@@ -56,18 +61,21 @@ final class Clients {
         return producer;
     }
 
-    /** What is done with a received message. */
+    /** A callback for received messages. */
     interface Receiver {
         void receive(MessageExt message);
     }
 
-    /** A started consumer of a topic from its first message on. */
+    /** Returns a started consumer that reads a topic from the earliest offset. */
     static DefaultMQPushConsumer consumer(
             String nameServer, String group, String topic, Receiver receiver) {
         return start(new DefaultMQPushConsumer(group), nameServer, topic, receiver);
     }
 
-    /** The same of a group that asks by POP, as the server says. */
+    /**
+     * Returns a started consumer that uses server-side rebalancing, for a group whose request mode
+     * is POP.
+     */
     static DefaultMQPushConsumer popConsumer(
             String nameServer, String group, String topic, Receiver receiver) {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
@@ -78,10 +86,11 @@ final class Clients {
     private static DefaultMQPushConsumer start(
             DefaultMQPushConsumer consumer, String nameServer, String topic, Receiver receiver) {
         configure(consumer, nameServer);
-        // Else the first pulls of a new group may be refused for up to 30 s.
+        // With the default heartbeat interval, a new group's first pulls may be refused for up to
+        // 30 s.
         consumer.setHeartbeatBrokerInterval(1000);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-        consumer.setConsumeMessageBatchMaxSize(CONSUMED_AT_ONCE);
+        consumer.setConsumeMessageBatchMaxSize(CONSUME_BATCH_SIZE);
         consumer.setMessageListener(
                 (MessageListenerConcurrently)
                         (messages, context) -> {
@@ -96,12 +105,12 @@ final class Clients {
         return consumer;
     }
 
-    /** Sends one message so that the topic is there. */
-    static void makeTopic(DefaultMQProducer producer, String topic) {
+    /** Creates a topic automatically by sending one message to it. */
+    static void createTopic(DefaultMQProducer producer, String topic) {
         try {
             producer.send(new Message(topic, new byte[1]));
         } catch (Exception e) {
-            throw new IllegalStateException("topic " + topic + " cannot be made", e);
+            throw new IllegalStateException("failed to create topic " + topic, e);
         }
     }
 

@@ -3,11 +3,12 @@ package io.waystation.benchmark;
 /**
  * One measurement of a store.
  *
- * @param batch messages in a group commit
- * @param perSecond messages
- * @param p50Us median time of a group commit, microseconds
- * @param waitedPercent share of the time that commits waited for LMDB behind the journal
- * @param devicePerPayload bytes sent to the device for each byte of message
+ * @param batch the number of messages in a group commit
+ * @param perSecond the throughput in messages per second
+ * @param p50Us the median latency of a group commit, in microseconds
+ * @param waitedPercent the percentage of time that commits were throttled because LMDB lagged
+ *     behind the journal
+ * @param devicePerPayload the write amplification: bytes written to the device per byte of payload
  */
 record CommitFigure(
         String store,

@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** What the device itself needs for a forced write, and what it was given to write. */
+/** Measures the fsync latency of a storage device and the number of bytes written to it. */
 final class DiskProbe {
     private static final int BLOCK = 4096;
     private static final int BLOCKS = 4096;
@@ -20,10 +20,13 @@ final class DiskProbe {
 
     private DiskProbe() {}
 
-    /** Median of fdatasync after 4 KiB into an already written file of 16 MiB, microseconds. */
-    static double fdatasyncP50Us(Path folder) {
+    /**
+     * Returns the median latency, in microseconds, of a 4 KiB overwrite and fdatasync in a 16 MiB
+     * file.
+     */
+    static double fdatasyncP50Us(Path directory) {
         try {
-            Path file = Files.createTempFile(Files.createDirectories(folder), "probe", ".dat");
+            Path file = Files.createTempFile(Files.createDirectories(directory), "probe", ".dat");
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 ByteBuffer block = ByteBuffer.allocateDirect(BLOCK);
                 for (int i = 0; i < BLOCKS; i++) {
@@ -47,12 +50,12 @@ final class DiskProbe {
     }
 
     /**
-     * What all processes have sent so far to the device that holds a folder, bytes; NaN when the
-     * kernel does not say.
+     * Returns the total bytes that all processes have written to the directory's device, or NaN if
+     * the kernel has no statistics for the device.
      */
-    static double bytesWritten(Path folder) {
+    static double bytesWritten(Path directory) {
         try {
-            long device = (long) Files.getAttribute(folder, "unix:dev");
+            long device = (long) Files.getAttribute(directory, "unix:dev");
             long major = (device >> 8) & 0xfff;
             long minor = (device & 0xff) | ((device >> 12) & 0xfff00);
             Path statistics = Path.of("/sys/dev/block", major + ":" + minor, "stat");

@@ -1,13 +1,13 @@
 package io.waystation.benchmark;
 
 /**
- * One measurement.
+ * The throughput, latency and CPU cost of one server in one mode and round.
  *
- * @param perSecond messages acknowledged or received each second
- * @param p50Us median of the mode's latency, microseconds: of a send (of a batch in batch mode), or
- *     from the planned time of sending to receipt; 0 where there is none
- * @param cpuSecondsPerMillion the server's processor time for a million messages
- * @param failed sends that were not acknowledged
+ * @param perSecond the messages acknowledged or received per second
+ * @param p50Us the median latency in microseconds: of a send (of a batch in batch mode), or from
+ *     the scheduled send time to receipt; 0 if the mode measures no latency
+ * @param cpuSecondsPerMillion the server's CPU time per million messages
+ * @param failed the number of sends that were not acknowledged
  */
 record Figure(
         String server,

@@ -8,24 +8,27 @@ import org.apache.rocketmq.common.message.Message;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** How long a client that is already there waits for a server that starts. */
+/** Measures a server's startup time as seen by a client that is already running. */
 final class FirstSend {
     private static final int TIMEOUT_MS = 500;
-    private static final double PATIENCE_SECONDS = 120;
-    private static final long PACE_NS = 2_000_000;
+    private static final double START_TIMEOUT_SECONDS = 120;
+    private static final long RETRY_INTERVAL_NS = 2_000_000;
 
     private FirstSend() {}
 
-    /** From before the process is made until a send of a client that tries on is acknowledged. */
+    /**
+     * Starts the server and returns the seconds until the producer, which retries continuously,
+     * gets its first acknowledgement.
+     */
     static double seconds(MessageServer server, DefaultMQProducer producer) {
         long startNs = System.nanoTime();
         Thread starter = Thread.ofPlatform().start(server::start);
         try {
             while (!sendOne(producer)) {
-                if ((System.nanoTime() - startNs) / 1e9 > PATIENCE_SECONDS) {
+                if ((System.nanoTime() - startNs) / 1e9 > START_TIMEOUT_SECONDS) {
                     throw new IllegalStateException("no send acknowledged\n" + server.logTail());
                 }
-                LockSupport.parkNanos(PACE_NS);
+                LockSupport.parkNanos(RETRY_INTERVAL_NS);
             }
             double seconds = (System.nanoTime() - startNs) / 1e9;
             starter.join();

@@ -1,14 +1,17 @@
 package io.waystation.benchmark;
 
 /**
- * What a server takes besides time.
+ * The startup times and resource use of a server in one round.
  *
- * @param startSeconds process start to first acknowledged send, empty store
- * @param restartSeconds the same after kill -9 with a backlog; NaN when not measured
- * @param idleCorePercent processor time of the idle server; NaN when not measured
- * @param rssAnonMiB highest anonymous resident memory under load
- * @param rssMiB highest resident memory under load, mapped files counted
- * @param fdatasyncP50Us of 4 KiB into a written file, while no server ran, same round
+ * @param startSeconds the time from process start to the first acknowledged send, with an empty
+ *     store
+ * @param restartSeconds the startup time after kill -9, with a backlog; NaN if not measured
+ * @param idleCorePercent the CPU use of the idle server, as a percentage of one core; NaN if not
+ *     measured
+ * @param rssAnonMiB the peak anonymous resident memory under load
+ * @param rssMiB the peak resident memory under load, including mapped files
+ * @param fdatasyncP50Us the median fdatasync latency of a 4 KiB overwrite, measured in the same
+ *     round with no server running
  */
 record Footprint(
         String server,
@@ -21,7 +24,7 @@ record Footprint(
         double rssMiB,
         double fdatasyncP50Us) {
 
-    Footprint restarted(double seconds) {
+    Footprint withRestartSeconds(double seconds) {
         return new Footprint(
                 server,
                 flush,

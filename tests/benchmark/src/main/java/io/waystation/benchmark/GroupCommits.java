@@ -1,12 +1,15 @@
 package io.waystation.benchmark;
 
-/** Something that stores messages in group commits. One thread. */
+/** A store under test that writes messages in group commits. Not thread-safe. */
 interface GroupCommits extends AutoCloseable {
 
-    /** Stores so many messages of {@link SendLoad#BODY_BYTES}; what it promises holds on return. */
+    /**
+     * Stores the given number of messages of {@link SendLoad#BODY_BYTES} bytes each. On return,
+     * they are as durable as the store's flush mode guarantees.
+     */
     void commit(int messages);
 
-    /** How long commits have waited for what stores behind them, so far. */
+    /** Returns the total time that commits have waited for the background writer. */
     long waitedNs();
 
     @Override

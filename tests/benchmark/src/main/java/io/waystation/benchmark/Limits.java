@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The command line of what a node takes besides the time of a message. */
+/** The command line of the benchmarks for a node's startup time, resource use and overheads. */
 @Command(
         name = "limits",
         mixinStandardHelpOptions = true,
@@ -32,12 +32,12 @@ final class Limits {
             @Option(names = "--rounds", defaultValue = "3") int rounds,
             @Option(names = "--backlog", defaultValue = "1000000") int backlog,
             @Option(names = "--idle", defaultValue = "30", description = "Seconds.") int idle) {
-        List<StartRun.Found> found = new ArrayList<>();
+        List<StartRun.Result> results = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
-            found.add(new StartRun(backlog, Duration.ofSeconds(idle)).run());
-            System.out.println(found.getLast());
+            results.add(new StartRun(backlog, Duration.ofSeconds(idle)).run());
+            System.out.println(results.getLast());
         }
-        System.out.println(StartRun.markdown(found));
+        System.out.println(StartRun.markdown(results));
         return 0;
     }
 
@@ -62,7 +62,7 @@ final class Limits {
             @Option(names = "--timers", defaultValue = "1000000") int timers,
             @Option(names = "--halves", defaultValue = "100000") int halves,
             @Option(names = "--idle", defaultValue = "30", description = "Seconds.") int idle) {
-        System.out.println(new WaitingRun(timers, halves, Duration.ofSeconds(idle)).run());
+        System.out.println(new PendingMessagesRun(timers, halves, Duration.ofSeconds(idle)).run());
         return 0;
     }
 

@@ -14,8 +14,9 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 
 /**
- * LMDB alone, with its default, durable flags: a group commit is one transaction, with the batch as
- * one value and an index entry for each queue that it has messages for.
+ * A baseline that writes directly to LMDB with its default, durable flags. Each group commit is one
+ * transaction, which stores the batch as one value and adds an index entry for each queue in the
+ * batch.
  */
 final class LmdbCommits implements GroupCommits {
     private static final long MAP_BYTES = 64L << 30;
@@ -25,18 +26,18 @@ final class LmdbCommits implements GroupCommits {
     private final Dbi<ByteBuffer> batches;
     private final Dbi<ByteBuffer> index;
     private final ByteBuffer key = ByteBuffer.allocateDirect(2 * Long.BYTES);
-    private final ByteBuffer place = ByteBuffer.allocateDirect(Long.BYTES + Integer.BYTES);
+    private final ByteBuffer location = ByteBuffer.allocateDirect(Long.BYTES + Integer.BYTES);
     private final byte[] body = new byte[SendLoad.BODY_BYTES];
     private final long[] offsets = new long[QUEUES];
     private long position;
 
-    LmdbCommits(Path folder) {
+    LmdbCommits(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        env = Env.create().setMapSize(MAP_BYTES).setMaxDbs(2).open(folder.toFile());
+        env = Env.create().setMapSize(MAP_BYTES).setMaxDbs(2).open(directory.toFile());
         batches = env.openDbi("batches", DbiFlags.MDB_CREATE);
         index = env.openDbi("index", DbiFlags.MDB_CREATE);
         new SplittableRandom(1).nextBytes(body);
@@ -54,7 +55,7 @@ final class LmdbCommits implements GroupCommits {
             for (int queue = 0; queue < Math.min(QUEUES, messages); queue++) {
                 int count = (messages - queue + QUEUES - 1) / QUEUES;
                 key.clear().putLong(queue).putLong(offsets[queue]).flip();
-                index.put(txn, key, place.clear().putLong(position).putInt(count).flip());
+                index.put(txn, key, location.clear().putLong(position).putInt(count).flip());
                 offsets[queue] += count;
             }
             position += length;

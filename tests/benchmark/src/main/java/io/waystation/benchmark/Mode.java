@@ -1,6 +1,6 @@
 package io.waystation.benchmark;
 
-/** What is measured while it lasts. */
+/** The workload of a measurement. */
 enum Mode {
     SYNC_1("synchronous send, 1 thread", true),
     SYNC_16("synchronous send, 16 threads", true),
@@ -26,7 +26,7 @@ enum Mode {
         return sending;
     }
 
-    /** Threads that send synchronously. */
+    /** Returns the number of threads that send synchronously. */
     int threads() {
         return switch (this) {
             case SYNC_16 -> 16;

@@ -26,7 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Prints what TLS, metrics scrapes and idle connections cost on one node. */
+/** Measures and prints the overhead of TLS, metrics scrapes and idle connections on one node. */
 final class OverheadRun {
     private static final int THREADS = 16;
     private static final int SCRAPES = 100;
@@ -73,7 +73,10 @@ final class OverheadRun {
         }
     }
 
-    /** Alternates short slices, so that noise affects both sides alike. */
+    /**
+     * Compares plaintext and TLS throughput in short alternating intervals, so that noise affects
+     * both equally.
+     */
     private void compareTls(Producer plain, Producer tls, int threads) throws Exception {
         long slices = duration.dividedBy(SLICE);
         double plainRate = 0;

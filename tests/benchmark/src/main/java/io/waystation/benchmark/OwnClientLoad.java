@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
-/** Our client with its defaults. */
+/** Runs the workloads on Waystation's client with its default settings. */
 final class OwnClientLoad implements ClientLoad {
-    private static final int POPPED_AT_ONCE = 256;
+    private static final int POP_BATCH_SIZE = 256;
     private static final long POP_WAIT_MS = 1_000;
 
     private final Waystation client;
@@ -34,30 +34,30 @@ final class OwnClientLoad implements ClientLoad {
     }
 
     @Override
-    public void sendAsync(String topic, byte[] body, Consumer<Boolean> answered) {
+    public void sendAsync(String topic, byte[] body, Consumer<Boolean> callback) {
         var unused =
                 producer.sendAsync(Message.of(topic, body))
-                        .whenComplete((receipt, failure) -> answered.accept(failure == null));
+                        .whenComplete((receipt, failure) -> callback.accept(failure == null));
     }
 
     @Override
-    public void consume(String topic, String group, CountDownLatch left) throws Exception {
+    public void consume(String topic, String group, CountDownLatch remaining) throws Exception {
         ConsumerOptions options =
                 ConsumerOptions.group(group).subscribe(topic).startFrom(StartFrom.earliest());
-        try (var unused = client.consumer(options, message -> left.countDown())) {
-            left.await();
+        try (var unused = client.consumer(options, message -> remaining.countDown())) {
+            remaining.await();
         }
     }
 
     @Override
-    public void pop(String topic, String group, CountDownLatch left) {
+    public void pop(String topic, String group, CountDownLatch remaining) {
         PopOptions options =
                 PopOptions.group(group).subscribe(topic).startFrom(StartFrom.earliest());
         try (PopConsumer consumer = client.popConsumer(options)) {
-            while (left.getCount() > 0) {
-                List<PoppedMessage> popped = consumer.pop(POPPED_AT_ONCE, POP_WAIT_MS);
+            while (remaining.getCount() > 0) {
+                List<PoppedMessage> popped = consumer.pop(POP_BATCH_SIZE, POP_WAIT_MS);
                 consumer.acknowledge(popped);
-                popped.forEach(message -> left.countDown());
+                popped.forEach(message -> remaining.countDown());
             }
         }
     }

@@ -3,16 +3,16 @@ package io.waystation.benchmark;
 import java.time.Duration;
 
 /**
- * How long and how much.
+ * The durations and message counts of a benchmark run.
  *
- * @param rounds how often everything is repeated; servers take turns within a round
- * @param settle load after a server's start, before anything counts
- * @param warmUp the same load before each measurement
- * @param measured length of a measurement
- * @param consumed messages that are consumed from a backlog
- * @param ratePerSecond messages of the end-to-end measurement
- * @param idle how long an idle server is watched
- * @param backlog messages that are there when a killed server starts again
+ * @param rounds the number of repetitions; the servers alternate within a round
+ * @param settle the duration of the unmeasured load after a server starts
+ * @param warmUp the duration of the warm-up before each measurement, with the same workload
+ * @param measured the duration of a measurement
+ * @param consumed the number of messages to consume from a backlog
+ * @param ratePerSecond the send rate of the end-to-end latency measurement
+ * @param idle the duration of the idle CPU measurement
+ * @param backlog the number of stored messages when a killed server restarts
  */
 record Plan(
         int rounds,
@@ -36,7 +36,7 @@ record Plan(
                 1_000_000);
     }
 
-    /** Shows that everything works; its figures mean nothing. */
+    /** Returns a short plan for smoke tests. Its results are not meaningful as measurements. */
     static Plan quick() {
         return new Plan(
                 1,

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Measurements with a push consumer. */
 final class ReceiveLoad {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int DIGITS = 3;
 
     private final String nameServer;
@@ -31,7 +31,7 @@ final class ReceiveLoad {
         this.producer = producer;
     }
 
-    /** Consumes so many messages that are there already, by a new group. */
+    /** Consumes {@code count} stored messages with a new consumer group. */
     Outcome backlog(String group, String topic, int count) {
         CountDownLatch first = new CountDownLatch(1);
         CountDownLatch all = new CountDownLatch(count);
@@ -53,15 +53,16 @@ final class ReceiveLoad {
     }
 
     /**
-     * Sends at a fixed rate to a waiting consumer. A latency runs from when the message was due,
-     * not from when it left: a server that holds the sender back is not let off.
+     * Sends at a fixed rate to a waiting consumer. Latency is measured from the scheduled send time
+     * rather than the actual one, which avoids coordinated omission when the server slows the
+     * sender.
      */
     Outcome fixedRate(String topic, int ratePerSecond, Duration warmUp, Duration measured) {
         Histogram latencies = new ConcurrentHistogram(DIGITS);
         LongAdder received = new LongAdder();
         LongAdder failed = new LongAdder();
         AtomicLong countFromNs = new AtomicLong(Long.MAX_VALUE);
-        Clients.makeTopic(producer, topic);
+        Clients.createTopic(producer, topic);
         DefaultMQPushConsumer consumer =
                 Clients.consumer(
                         nameServer,
@@ -80,8 +81,8 @@ final class ReceiveLoad {
         countFromNs.set(System.nanoTime() + warmUp.toNanos());
         long sent = sendAtRate(topic, ratePerSecond, warmUp.plus(measured), failed);
         long expected = sent - (long) (warmUp.toNanos() / 1e9 * ratePerSecond) - failed.sum() - 2;
-        long giveUpNs = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (received.sum() < expected && System.nanoTime() < giveUpNs) {
+        long deadlineNs = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        while (received.sum() < expected && System.nanoTime() < deadlineNs) {
             LockSupport.parkNanos(1_000_000);
         }
         consumer.shutdown();
@@ -123,8 +124,8 @@ final class ReceiveLoad {
 
     private static void await(CountDownLatch latch) {
         try {
-            if (!latch.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IllegalStateException(latch.getCount() + " messages have not come");
+            if (!latch.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new IllegalStateException(latch.getCount() + " messages were not received");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

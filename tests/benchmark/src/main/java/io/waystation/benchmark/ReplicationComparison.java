@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** What replication costs, here and there. */
+/** Compares the cost of replication in Waystation and RocketMQ. */
 @Command(
         name = "replication",
         mixinStandardHelpOptions = true,
@@ -30,13 +30,13 @@ import java.util.concurrent.Callable;
 final class ReplicationComparison implements Callable<Integer> {
 
     /**
-     * One run.
+     * The result of one run.
      *
-     * @param masterCpu seconds of the master's process per million messages
-     * @param cpu the same of all that serve messages
+     * @param masterCpu the CPU seconds of the master's process per million messages
+     * @param cpu the CPU seconds of all broker processes per million messages
      */
     private record Result(
-            Replicated servers,
+            ReplicationSetup servers,
             Mode mode,
             double perSecond,
             double masterCpu,
@@ -65,7 +65,7 @@ final class ReplicationComparison implements Callable<Integer> {
             names = "--servers",
             split = ",",
             description = "Which: ${COMPLETION-CANDIDATES}. Default: all.")
-    private Set<Replicated> servers = EnumSet.allOf(Replicated.class);
+    private Set<ReplicationSetup> servers = EnumSet.allOf(ReplicationSetup.class);
 
     @Option(
             names = "--modes",
@@ -86,27 +86,27 @@ final class ReplicationComparison implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         for (int round = 1; round <= rounds; round++) {
-            List<Replicated> order = List.copyOf(EnumSet.copyOf(servers));
-            for (Replicated each : round % 2 == 1 ? order : order.reversed()) {
-                measure(each);
+            List<ReplicationSetup> order = List.copyOf(EnumSet.copyOf(servers));
+            for (ReplicationSetup setup : round % 2 == 1 ? order : order.reversed()) {
+                measure(setup);
             }
         }
-        print("sync", Replicated.ROCKETMQ_SYNC, Replicated.NODE_SYNC);
-        print("raft", Replicated.ROCKETMQ_DLEDGER, Replicated.NODE_RAFT);
+        print("sync", ReplicationSetup.ROCKETMQ_SYNC, ReplicationSetup.NODE_SYNC);
+        print("raft", ReplicationSetup.ROCKETMQ_DLEDGER, ReplicationSetup.NODE_RAFT);
         return 0;
     }
 
-    private void measure(Replicated each) throws IOException, InterruptedException {
-        try (Replicated.Running running = each.start(flush)) {
+    private void measure(ReplicationSetup setup) throws IOException, InterruptedException {
+        try (ReplicationSetup.Running running = setup.start(flush)) {
             DefaultMQProducer producer = Clients.producer(running.nameServer());
             try {
                 settle(producer);
                 for (Mode mode : EnumSet.copyOf(modes)) {
                     String topic = "T-" + mode;
-                    Clients.makeTopic(producer, topic);
+                    Clients.createTopic(producer, topic);
                     SendLoad load = new SendLoad(producer, topic);
                     load.run(mode, Duration.ofSeconds(warmUpSeconds));
-                    results.add(run(each, mode, load, running.pids()));
+                    results.add(run(setup, mode, load, running.pids()));
                     System.out.println(results.getLast());
                 }
             } finally {
@@ -115,37 +115,40 @@ final class ReplicationComparison implements Callable<Integer> {
         }
     }
 
-    /** As long as the JVMs compile, nothing is said about the servers; three share the cores. */
+    /**
+     * Warms up the servers. Results are not representative until JIT compilation ends, which is
+     * slow with three JVMs sharing the cores.
+     */
     private void settle(DefaultMQProducer producer) {
-        Clients.makeTopic(producer, "T-settle");
+        Clients.createTopic(producer, "T-settle");
         SendLoad load = new SendLoad(producer, "T-settle");
         load.run(Mode.PIPELINED, Duration.ofSeconds(settleSeconds).dividedBy(2));
         load.run(Mode.SYNC_16, Duration.ofSeconds(settleSeconds).dividedBy(2));
     }
 
-    private Result run(Replicated each, Mode mode, SendLoad load, List<Long> pids) {
+    private Result run(ReplicationSetup setup, Mode mode, SendLoad load, List<Long> pids) {
         List<ProcessCost> costs =
                 pids.stream().map(pid -> new ProcessCost(() -> List.of(pid))).toList();
         double[] before = costs.stream().mapToDouble(ProcessCost::cpuSeconds).toArray();
         SendLoad.Outcome outcome = load.run(mode, Duration.ofSeconds(seconds));
-        double most = 0;
-        double all = 0;
+        double maxCpu = 0;
+        double totalCpu = 0;
         for (int i = 0; i < before.length; i++) {
             double used = costs.get(i).cpuSeconds() - before[i];
-            most = Math.max(most, used);
-            all += used;
+            maxCpu = Math.max(maxCpu, used);
+            totalCpu += used;
         }
         double million = outcome.acknowledged() / 1e6;
         return new Result(
-                each,
+                setup,
                 mode,
                 outcome.acknowledged() / outcome.seconds(),
-                most / million,
-                all / million,
+                maxCpu / million,
+                totalCpu / million,
                 outcome.failed());
     }
 
-    private void print(String strategy, Replicated theirs, Replicated ours) {
+    private void print(String strategy, ReplicationSetup theirs, ReplicationSetup ours) {
         if (!servers.containsAll(EnumSet.of(theirs, ours))) {
             return;
         }
@@ -158,9 +161,9 @@ final class ReplicationComparison implements Callable<Integer> {
         for (Mode mode : EnumSet.copyOf(modes)) {
             Result their = median(theirs, mode);
             Result our = median(ours, mode);
-            double alone =
-                    servers.contains(Replicated.NODE)
-                            ? median(Replicated.NODE, mode).masterCpu()
+            double standaloneCpu =
+                    servers.contains(ReplicationSetup.NODE)
+                            ? median(ReplicationSetup.NODE, mode).masterCpu()
                             : Double.NaN;
             System.out.printf(
                     Locale.ROOT,
@@ -172,13 +175,13 @@ final class ReplicationComparison implements Callable<Integer> {
                     their.masterCpu(),
                     our.masterCpu(),
                     our.masterCpu() / their.masterCpu(),
-                    our.masterCpu() / alone);
+                    our.masterCpu() / standaloneCpu);
         }
     }
 
-    private Result median(Replicated of, Mode mode) {
-        return Report.middle(
-                results.stream().filter(it -> it.servers() == of && it.mode() == mode),
+    private Result median(ReplicationSetup setup, Mode mode) {
+        return Report.medianRun(
+                results.stream().filter(it -> it.servers() == setup && it.mode() == mode),
                 Result::perSecond);
     }
 }

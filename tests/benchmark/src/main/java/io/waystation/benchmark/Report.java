@@ -17,7 +17,10 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** All figures of a run: medians and ratios as a table, everything as JSON. */
+/**
+ * Collects the results of a run and writes them as a Markdown table of medians and ratios, and as
+ * raw JSON.
+ */
 final class Report {
     private static final String PEER = "ROCKETMQ";
     private static final String NODE = "WAYSTATION";
@@ -25,23 +28,23 @@ final class Report {
     private final List<Figure> figures = new ArrayList<>();
     private final List<Footprint> footprints = new ArrayList<>();
 
-    void add(Session.Found found) {
-        figures.addAll(found.figures());
-        footprints.add(found.footprint());
+    void add(Session.Result result) {
+        figures.addAll(result.figures());
+        footprints.add(result.footprint());
     }
 
-    /** Everything that was measured. */
+    /** The root object of the JSON report. */
     private record Everything(List<Figure> figures, List<Footprint> footprints) {}
 
-    /** Writes {@code benchmark.md} and {@code benchmark.json} into a folder. */
-    void write(Path folder) {
+    /** Writes {@code benchmark.md} and {@code benchmark.json} to a directory. */
+    void write(Path directory) {
         try {
-            Files.createDirectories(folder);
-            Files.writeString(folder.resolve("benchmark.md"), markdown());
+            Files.createDirectories(directory);
+            Files.writeString(directory.resolve("benchmark.md"), markdown());
             new ObjectMapper()
                     .enable(SerializationFeature.INDENT_OUTPUT)
                     .writeValue(
-                            folder.resolve("benchmark.json").toFile(),
+                            directory.resolve("benchmark.json").toFile(),
                             new Everything(figures, footprints));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -137,12 +140,12 @@ final class Report {
     }
 
     private List<Figure> figures(String flush, String server, Mode mode) {
-        Predicate<Figure> wanted =
+        Predicate<Figure> matches =
                 figure ->
                         figure.flush().equals(flush)
                                 && figure.server().equals(server)
                                 && figure.mode() == mode;
-        return figures.stream().filter(wanted).toList();
+        return figures.stream().filter(matches).toList();
     }
 
     private List<Footprint> footprints(String flush, String server) {
@@ -163,13 +166,13 @@ final class Report {
         return figures.stream().mapToLong(Figure::failed).sum();
     }
 
-    /** Median, and the range behind it where rounds differ. */
-    private static <T> String range(List<T> of, ToDoubleFunction<T> value, int digits) {
-        double[] sorted = sorted(of, value);
+    /** Formats the median, followed by the minimum and maximum if there are several rounds. */
+    private static <T> String range(List<T> samples, ToDoubleFunction<T> value, int digits) {
+        double[] sorted = sorted(samples, value);
         if (sorted.length == 0) {
             return "-";
         }
-        String middle = number(median(of, value), digits);
+        String middle = number(median(samples, value), digits);
         return sorted.length == 1
                 ? middle
                 : middle
@@ -180,14 +183,14 @@ final class Report {
                         + ")";
     }
 
-    /** The run in the middle by its rate. */
-    static <T> T middle(Stream<T> runs, ToDoubleFunction<T> perSecond) {
+    /** Returns the run with the median throughput. */
+    static <T> T medianRun(Stream<T> runs, ToDoubleFunction<T> perSecond) {
         List<T> sorted = runs.sorted(Comparator.comparingDouble(perSecond)).toList();
         return sorted.get(sorted.size() / 2);
     }
 
-    private static <T> double median(List<T> of, ToDoubleFunction<T> value) {
-        double[] sorted = sorted(of, value);
+    private static <T> double median(List<T> samples, ToDoubleFunction<T> value) {
+        double[] sorted = sorted(samples, value);
         if (sorted.length == 0) {
             return Double.NaN;
         }
@@ -195,8 +198,12 @@ final class Report {
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    private static <T> double[] sorted(List<T> of, ToDoubleFunction<T> value) {
-        return of.stream().mapToDouble(value).filter(it -> !Double.isNaN(it)).sorted().toArray();
+    private static <T> double[] sorted(List<T> samples, ToDoubleFunction<T> value) {
+        return samples.stream()
+                .mapToDouble(value)
+                .filter(it -> !Double.isNaN(it))
+                .sorted()
+                .toArray();
     }
 
     static String number(double value, int digits) {

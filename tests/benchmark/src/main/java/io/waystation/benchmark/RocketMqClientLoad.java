@@ -9,7 +9,7 @@ import org.apache.rocketmq.common.message.Message;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
-/** The RocketMQ client, set up as in all our measurements. */
+/** Runs the workloads on the RocketMQ client, configured by {@link Clients}. */
 final class RocketMqClientLoad implements ClientLoad {
     private final String nameServer;
     private final DefaultMQProducer producer;
@@ -25,36 +25,36 @@ final class RocketMqClientLoad implements ClientLoad {
     }
 
     @Override
-    public void sendAsync(String topic, byte[] body, Consumer<Boolean> answered) throws Exception {
+    public void sendAsync(String topic, byte[] body, Consumer<Boolean> callback) throws Exception {
         producer.send(
                 new Message(topic, body),
                 new SendCallback() {
                     @Override
                     public void onSuccess(SendResult result) {
-                        answered.accept(true);
+                        callback.accept(true);
                     }
 
                     @Override
                     public void onException(Throwable failure) {
-                        answered.accept(false);
+                        callback.accept(false);
                     }
                 });
     }
 
     @Override
-    public void consume(String topic, String group, CountDownLatch left) throws Exception {
+    public void consume(String topic, String group, CountDownLatch remaining) throws Exception {
         DefaultMQPushConsumer consumer =
-                Clients.consumer(nameServer, group, topic, message -> left.countDown());
-        left.await();
+                Clients.consumer(nameServer, group, topic, message -> remaining.countDown());
+        remaining.await();
         consumer.shutdown();
     }
 
-    /** The client tells each message apart. */
+    /** Consumes with POP. The RocketMQ client acknowledges each message in a separate request. */
     @Override
-    public void pop(String topic, String group, CountDownLatch left) throws Exception {
+    public void pop(String topic, String group, CountDownLatch remaining) throws Exception {
         DefaultMQPushConsumer consumer =
-                Clients.popConsumer(nameServer, group, topic, message -> left.countDown());
-        left.await();
+                Clients.popConsumer(nameServer, group, topic, message -> remaining.countDown());
+        remaining.await();
         consumer.shutdown();
     }
 

@@ -19,7 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 
-/** Sends 1 KiB messages in one of the modes for a time and counts what is acknowledged. */
+/** Sends 1 KiB messages in a given {@link Mode} and counts the acknowledgements. */
 final class SendLoad {
     static final int BODY_BYTES = 1024;
     private static final int IN_FLIGHT = 1024;
@@ -39,15 +39,15 @@ final class SendLoad {
         RandomGenerator.getDefault().nextBytes(body);
     }
 
-    /** What one stretch of load did; latencies in nanoseconds. */
+    /** The result of one period of load. Latencies are in nanoseconds. */
     record Outcome(long acknowledged, long failed, double seconds, Histogram latencies) {}
 
-    /** Sends for that long; returns when the last answer is there. */
+    /** Sends for the given duration and returns after the last response arrives. */
     Outcome run(Mode mode, Duration length) {
         return run(mode, System.nanoTime() + length.toNanos(), Long.MAX_VALUE);
     }
 
-    /** Sends that many messages in batches. */
+    /** Sends {@code count} messages in batches. */
     Outcome fill(long count) {
         return run(Mode.BATCH_32, Long.MAX_VALUE, count);
     }

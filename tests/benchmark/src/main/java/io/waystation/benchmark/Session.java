@@ -22,9 +22,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** One server with one flush mode from start to end: all modes, then what it takes besides. */
+/**
+ * One benchmark round for one server and flush mode. It measures every mode, and then the server's
+ * {@link Footprint}.
+ */
 final class Session {
-    private static final int WARMING_GROUPS = 3;
+    private static final int WARM_UP_GROUPS = 3;
 
     private final ServerKind kind;
     private final Flush flush;
@@ -45,21 +48,21 @@ final class Session {
         this.cost = new ProcessCost(server::pids);
     }
 
-    /** What a session has found. */
-    record Found(List<Figure> figures, Footprint footprint) {}
+    /** The measurements of a session. */
+    record Result(List<Figure> figures, Footprint footprint) {}
 
     /**
-     * Runs everything; the server's data is gone afterwards.
+     * Runs all measurements and then deletes the server's data.
      *
-     * @param withFootprint also watches the idle server, and restarts it with a backlog
+     * @param withFootprint whether to also measure idle CPU use and the restart time with a backlog
      */
-    Found run(boolean withFootprint) {
+    Result run(boolean withFootprint) {
         double fdatasyncUs = DiskProbe.fdatasyncP50Us(Locations.servers());
         DefaultMQProducer producer = Clients.producer(server.nameServer());
         try {
             double startSeconds = FirstSend.seconds(server, producer);
             Footprint footprint;
-            try (MemoryWatch memory = new MemoryWatch(cost)) {
+            try (PeakMemoryMonitor memory = new PeakMemoryMonitor(cost)) {
                 measureModes(producer);
                 footprint =
                         new Footprint(
@@ -74,9 +77,9 @@ final class Session {
                                 fdatasyncUs);
             }
             if (withFootprint) {
-                footprint = footprint.restarted(restartSeconds(producer));
+                footprint = footprint.withRestartSeconds(restartSeconds(producer));
             }
-            return new Found(figures, footprint);
+            return new Result(figures, footprint);
         } finally {
             producer.shutdown();
             server.close();
@@ -86,7 +89,7 @@ final class Session {
 
     private void measureModes(DefaultMQProducer producer) {
         SendLoad warm = new SendLoad(producer, "T-warm");
-        Clients.makeTopic(producer, "T-warm");
+        Clients.createTopic(producer, "T-warm");
         warm.run(Mode.PIPELINED, plan.settle().dividedBy(2));
         warm.run(Mode.SYNC_16, plan.settle().dividedBy(2));
         for (Mode mode : modes) {
@@ -111,7 +114,7 @@ final class Session {
                                         plan.measured()));
             }
             default -> {
-                Clients.makeTopic(producer, topic);
+                Clients.createTopic(producer, topic);
                 SendLoad load = new SendLoad(producer, topic);
                 load.run(mode, plan.warmUp());
                 record(mode, () -> load.run(mode, plan.measured()));
@@ -119,12 +122,15 @@ final class Session {
         }
     }
 
-    /** The first groups warm client and server up, the last one counts. */
+    /**
+     * Measures consumption from a backlog. The first groups warm up the client and the server; only
+     * the last group is measured.
+     */
     private void consume(DefaultMQProducer producer, String topic) {
-        Clients.makeTopic(producer, topic);
+        Clients.createTopic(producer, topic);
         new SendLoad(producer, topic).fill(plan.consumed());
         ReceiveLoad load = new ReceiveLoad(server.nameServer(), producer);
-        for (int i = 0; i < WARMING_GROUPS; i++) {
+        for (int i = 0; i < WARM_UP_GROUPS; i++) {
             load.backlog("G-warm-" + i, topic, plan.consumed());
         }
         record(Mode.CONSUME, () -> load.backlog("G-measured", topic, plan.consumed()));
@@ -156,9 +162,12 @@ final class Session {
         return cost.corePercent(plan.idle());
     }
 
-    /** Fills a backlog, kills the server, and times its return for a client that is there. */
+    /**
+     * Creates a backlog, kills the server, and returns the restart time that a running client
+     * observes.
+     */
     private double restartSeconds(DefaultMQProducer producer) {
-        Clients.makeTopic(producer, "T-backlog");
+        Clients.createTopic(producer, "T-backlog");
         Outcome filled = new SendLoad(producer, "T-backlog").fill(plan.backlog());
         if (filled.acknowledged() < plan.backlog()) {
             throw new IllegalStateException("backlog not filled: " + filled);
@@ -167,9 +176,9 @@ final class Session {
         return FirstSend.seconds(server, producer);
     }
 
-    /** Deletes what a server has left. */
-    static void delete(Path folder) {
-        try (Stream<Path> files = Files.walk(folder)) {
+    /** Deletes a server's directory recursively. */
+    static void delete(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

@@ -14,7 +14,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** One life of a node: started empty, left idle, filled, killed, started again. */
+/**
+ * One round of the startup benchmark. It starts an empty node, leaves it idle, sends a backlog,
+ * kills the node and restarts it.
+ */
 final class StartRun {
     private static final String TOPIC = "T-backlog";
 
@@ -27,13 +30,13 @@ final class StartRun {
     }
 
     /**
-     * What a round has found.
+     * The measurements of one round.
      *
-     * @param fifthMiB anonymous resident memory with a fifth of the backlog
-     * @param fullMiB the same with all of it
-     * @param restartedMiB the same after the restart with all of it
+     * @param fifthMiB the anonymous resident memory with a fifth of the backlog
+     * @param fullMiB the anonymous resident memory with the full backlog
+     * @param restartedMiB the anonymous resident memory after the restart with the full backlog
      */
-    record Found(
+    record Result(
             double startSeconds,
             double restartSeconds,
             double idleCorePercent,
@@ -43,7 +46,7 @@ final class StartRun {
             double fullMiB,
             double restartedMiB) {}
 
-    Found run() {
+    Result run() {
         MessageServer server = ServerKind.WAYSTATION.create(ServerSettings.defaults().asShipped());
         ProcessCost cost = new ProcessCost(server::pids);
         DefaultMQProducer producer = Clients.producer(server.nameServer());
@@ -53,14 +56,14 @@ final class StartRun {
             double idleCorePercent = cost.corePercent(idle);
             double idleMiB = cost.rssAnonMiB();
             double idleResidentMiB = cost.rssMiB();
-            Clients.makeTopic(producer, TOPIC);
+            Clients.createTopic(producer, TOPIC);
             fill(producer, backlog / 5);
             double fifthMiB = cost.rssAnonMiB();
             fill(producer, backlog - backlog / 5);
             double fullMiB = cost.rssAnonMiB();
             server.kill();
             double restartSeconds = FirstSend.seconds(server, producer);
-            return new Found(
+            return new Result(
                     startSeconds,
                     restartSeconds,
                     idleCorePercent,
@@ -83,25 +86,25 @@ final class StartRun {
         }
     }
 
-    static String markdown(List<Found> found) {
+    static String markdown(List<Result> results) {
         return "| what | median | all rounds |\n|---|---|---|\n"
-                + row("start, empty store, s", found, Found::startSeconds)
-                + row("start after kill -9 with the backlog, s", found, Found::restartSeconds)
-                + row("idle, % of a core", found, Found::idleCorePercent)
-                + row("RssAnon idle, MiB", found, Found::idleMiB)
-                + row("VmRSS idle, MiB", found, Found::idleResidentMiB)
-                + row("RssAnon with a fifth of the backlog, MiB", found, Found::fifthMiB)
-                + row("RssAnon with the backlog, MiB", found, Found::fullMiB)
-                + row("RssAnon after the restart, MiB", found, Found::restartedMiB);
+                + row("start, empty store, s", results, Result::startSeconds)
+                + row("start after kill -9 with the backlog, s", results, Result::restartSeconds)
+                + row("idle, % of a core", results, Result::idleCorePercent)
+                + row("RssAnon idle, MiB", results, Result::idleMiB)
+                + row("VmRSS idle, MiB", results, Result::idleResidentMiB)
+                + row("RssAnon with a fifth of the backlog, MiB", results, Result::fifthMiB)
+                + row("RssAnon with the backlog, MiB", results, Result::fullMiB)
+                + row("RssAnon after the restart, MiB", results, Result::restartedMiB);
     }
 
-    private static String row(String what, List<Found> found, ToDoubleFunction<Found> figure) {
-        double[] sorted = found.stream().mapToDouble(figure).sorted().toArray();
+    private static String row(String title, List<Result> results, ToDoubleFunction<Result> figure) {
+        double[] sorted = results.stream().mapToDouble(figure).sorted().toArray();
         String all =
-                found.stream()
+                results.stream()
                         .map(it -> number(figure.applyAsDouble(it)))
                         .collect(Collectors.joining(", "));
-        return "| " + what + " | " + number(sorted[sorted.length / 2]) + " | " + all + " |\n";
+        return "| " + title + " | " + number(sorted[sorted.length / 2]) + " | " + all + " |\n";
     }
 
     private static String number(double value) {

@@ -24,15 +24,18 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** The node's store, used as a group's writer uses it: journal in front, LMDB behind it. */
+/**
+ * Writes to the node's store as a broker group does: synchronously to the journal, and in the
+ * background to LMDB.
+ */
 final class StoreCommits implements GroupCommits {
     private static final Term TERM = Term.of(0, 0, 1);
     private static final int QUEUES = 8;
 
-    /** Older messages go, as retention lets them go. */
-    private static final long KEPT_BYTES = 2L << 30;
+    /** The amount of log to retain. Older messages are trimmed, as retention does in a broker. */
+    private static final long RETAINED_BYTES = 2L << 30;
 
-    private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final GroupStore store;
     private final BatchBuilder builder = new BatchBuilder(256 << 10);
@@ -43,11 +46,11 @@ final class StoreCommits implements GroupCommits {
     private long position;
     private long index;
 
-    StoreCommits(Path folder, Flush flush) {
+    StoreCommits(Path directory, Flush flush) {
         store =
                 new LmdbGroupStoreProvider(
                                 Map.of("store.flush", flush.name().toLowerCase(Locale.ROOT)))
-                        .open(new GroupName("benchmark"), folder);
+                        .open(new GroupName("benchmark"), directory);
         random.nextBytes(body.array());
     }
 
@@ -62,10 +65,13 @@ final class StoreCommits implements GroupCommits {
         append(new LogFrame(index, TERM, FrameKind.RECORD, record.bytes()));
         store.apply(index, record, noChanges);
         position = record.endPosition();
-        store.trim(Math.max(0, position - KEPT_BYTES));
+        store.trim(Math.max(0, position - RETAINED_BYTES));
     }
 
-    /** Again while the journal is full, which takes LMDB a standstill of a second or more. */
+    /**
+     * Appends a frame, retrying while the journal is full. The journal fills only if LMDB stalls
+     * for a second or more.
+     */
     private void append(LogFrame frame) {
         for (boolean isAppended = false; !isAppended; ) {
             try {
@@ -75,7 +81,7 @@ final class StoreCommits implements GroupCommits {
                 if (e.category() != Category.RETRY) {
                     throw e;
                 }
-                LockSupport.parkNanos(LOOK_AGAIN_NS);
+                LockSupport.parkNanos(RETRY_INTERVAL_NS);
             }
         }
     }

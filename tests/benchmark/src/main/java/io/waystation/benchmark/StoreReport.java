@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All figures of a run of the store: as a table and as JSON. */
+/** Collects the results of a store benchmark and writes them as a Markdown table and as JSON. */
 final class StoreReport {
     private final List<CommitFigure> figures = new ArrayList<>();
 
@@ -18,14 +18,14 @@ final class StoreReport {
         figures.add(figure);
     }
 
-    /** Writes {@code store.md} and {@code store.json} into a folder. */
-    void write(Path folder) {
+    /** Writes {@code store.md} and {@code store.json} to a directory. */
+    void write(Path directory) {
         try {
-            Files.createDirectories(folder);
-            Files.writeString(folder.resolve("store.md"), markdown());
+            Files.createDirectories(directory);
+            Files.writeString(directory.resolve("store.md"), markdown());
             new ObjectMapper()
                     .enable(SerializationFeature.INDENT_OUTPUT)
-                    .writeValue(folder.resolve("store.json").toFile(), figures);
+                    .writeValue(directory.resolve("store.json").toFile(), figures);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

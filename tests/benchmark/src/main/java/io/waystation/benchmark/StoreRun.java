@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The store without a broker: beside commits to LMDB alone, and a minute at full load. */
+/**
+ * Benchmarks the store without a broker: first against direct LMDB commits, and then for a minute
+ * at full load.
+ */
 final class StoreRun {
     private static final int[] BATCHES = {1, 8, 64};
     private static final int FULL_LOAD_BATCH = 64;
@@ -33,13 +36,17 @@ final class StoreRun {
         for (int batch : BATCHES) {
             measure("LMDB alone", LmdbCommits::new, batch, compared);
             for (Flush flush : Flush.values()) {
-                measure(name(flush), folder -> new StoreCommits(folder, flush), batch, compared);
+                measure(
+                        name(flush),
+                        directory -> new StoreCommits(directory, flush),
+                        batch,
+                        compared);
             }
         }
         for (Flush flush : Flush.values()) {
             measure(
                     name(flush),
-                    folder -> new StoreCommits(folder, flush),
+                    directory -> new StoreCommits(directory, flush),
                     FULL_LOAD_BATCH,
                     fullLoad);
         }
@@ -51,12 +58,12 @@ final class StoreRun {
 
     private void measure(
             String store, Function<Path, GroupCommits> open, int batch, Duration length) {
-        Path folder = Locations.servers().resolve("store-" + ProcessHandle.current().pid());
-        try (GroupCommits commits = open.apply(folder)) {
+        Path directory = Locations.servers().resolve("store-" + ProcessHandle.current().pid());
+        try (GroupCommits commits = open.apply(directory)) {
             load(commits, batch, warmUp, new Histogram(DIGITS));
             Histogram times = new Histogram(DIGITS);
             long waitedBefore = commits.waitedNs();
-            double writtenBefore = DiskProbe.bytesWritten(folder);
+            double writtenBefore = DiskProbe.bytesWritten(directory);
             double seconds = load(commits, batch, length, times);
             double messages = (double) times.getTotalCount() * batch;
             report.accept(
@@ -71,14 +78,14 @@ final class StoreRun {
                             times.getValueAtPercentile(99.99) / 1e3,
                             times.getMaxValue() / 1e3,
                             (commits.waitedNs() - waitedBefore) / 1e7 / seconds,
-                            (DiskProbe.bytesWritten(folder) - writtenBefore)
+                            (DiskProbe.bytesWritten(directory) - writtenBefore)
                                     / (messages * SendLoad.BODY_BYTES)));
         } finally {
-            Session.delete(folder);
+            Session.delete(directory);
         }
     }
 
-    /** Commits for that long; how long it was in the end. */
+    /** Commits for the given duration and returns the elapsed time in seconds. */
     private static double load(GroupCommits commits, int batch, Duration length, Histogram times) {
         long startNs = System.nanoTime();
         long beforeNs = startNs;

@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 
-/** Many topics on one node, each of their queues sent to and pulled from. */
+/** Benchmarks a node with many topics by sending to and pulling from every queue. */
 final class TopicsRun {
     private static final int CREATE_TOPIC = 17;
     private static final int SEND_V2 = 310;
@@ -40,13 +40,15 @@ final class TopicsRun {
     }
 
     /**
-     * What was found.
+     * The measurements of the run.
      *
-     * @param rssAnonMiB after every queue was sent to and pulled from
-     * @param restartSeconds kill -9 to the first acknowledged send of a client that is there
-     * @param restartedMiB after every queue was pulled from again
+     * @param rssAnonMiB the anonymous resident memory after a send to and a pull from every queue
+     * @param restartSeconds the time from kill -9 to the first acknowledged send of a running
+     *     client
+     * @param restartedMiB the anonymous resident memory after the restart and another pull from
+     *     every queue
      */
-    record Found(
+    record Result(
             int topics,
             int queues,
             double makeSeconds,
@@ -56,11 +58,11 @@ final class TopicsRun {
             double restartSeconds,
             double restartedMiB) {}
 
-    Found run() {
+    Result run() {
         server.start();
         DefaultMQProducer producer = Clients.producer(server.nameServer());
         try {
-            double makeSeconds = forEachTopic(server.brokerAddress(), this::make);
+            double makeSeconds = forEachTopic(server.brokerAddress(), this::createTopic);
             forEachTopic(server.nameServer(), this::route);
             double sendSeconds = forEachTopic(server.brokerAddress(), this::send);
             double pullSeconds = forEachTopic(server.brokerAddress(), this::pull);
@@ -69,7 +71,7 @@ final class TopicsRun {
             double restartSeconds = FirstSend.seconds(server, producer);
             forEachTopic(server.brokerAddress(), this::pull);
             forEachTopic(server.nameServer(), this::route);
-            return new Found(
+            return new Result(
                     topics,
                     queues,
                     makeSeconds,
@@ -85,7 +87,7 @@ final class TopicsRun {
         }
     }
 
-    /** Does something for each topic, a few at a time, and says how many seconds it took. */
+    /** Runs an action for each topic on several threads and returns the elapsed time in seconds. */
     private double forEachTopic(String address, BiConsumer<RawConnection, String> action) {
         long startNs = System.nanoTime();
         List<Future<?>> running = new ArrayList<>();
@@ -113,7 +115,7 @@ final class TopicsRun {
         return (System.nanoTime() - startNs) / 1e9;
     }
 
-    private void make(RawConnection connection, String topic) {
+    private void createTopic(RawConnection connection, String topic) {
         Map<String, String> fields =
                 Map.of(
                         "topic", topic,
@@ -154,9 +156,9 @@ final class TopicsRun {
         }
     }
 
-    private static void check(Answer answer) {
-        if (answer.code() != SUCCESS) {
-            throw new IllegalStateException(answer.toString());
+    private static void check(Answer response) {
+        if (response.code() != SUCCESS) {
+            throw new IllegalStateException(response.toString());
         }
     }
 }

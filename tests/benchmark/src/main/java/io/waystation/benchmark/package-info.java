@@ -1,4 +1,4 @@
-/** Measures a RocketMQ and a node in turn with the same client, and writes down the ratios. */
+/** Benchmarks RocketMQ and Waystation alternately with the same client, and reports the ratios. */
 @NullMarked
 package io.waystation.benchmark;
 

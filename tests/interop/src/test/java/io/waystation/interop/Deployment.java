@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 /**
  * Broker groups of one product, with a RocketMQ client for administration and sending. Thread-safe.
  */
-@SuppressWarnings("deprecation") // the producer's client instance has no other accessor
+@SuppressWarnings("deprecation") // Only a deprecated method exposes the client instance.
 final class Deployment implements AutoCloseable {
     static final int TIMEOUT_MS = 60_000;
 
@@ -85,7 +85,8 @@ final class Deployment implements AutoCloseable {
                                 "reviveQueueNum=1",
                                 "timerGetMessageThreadNum=1",
                                 "timerPutMessageThreadNum=1",
-                                // A slow test machine is not overload.
+                                // Prevents the broker from rejecting sends as overloaded on a slow
+                                // machine.
                                 "brokerFastFailureEnable=false",
                                 "osPageCacheBusyTimeOutMills=60000"));
         if (!servers.isEmpty()) {
@@ -130,16 +131,16 @@ final class Deployment implements AutoCloseable {
         return producer.send(message, queue);
     }
 
-    /** Creates or changes a topic, and waits for its route. */
+    /** Creates or updates a topic, and waits for its route. */
     void putTopic(TopicConfig topic, List<String> brokers) throws Exception {
         for (String broker : brokers) {
             api().createTopic(address(broker), "TBW102", topic, TIMEOUT_MS);
         }
         await().ignoreExceptions().until(() -> routedBrokers(topic).containsAll(brokers));
-        await().until(() -> knowsAddresses(topic, brokers));
+        await().until(() -> hasBrokerAddresses(topic, brokers));
     }
 
-    private boolean knowsAddresses(TopicConfig topic, List<String> brokers) {
+    private boolean hasBrokerAddresses(TopicConfig topic, List<String> brokers) {
         if (brokers.stream()
                 .allMatch(broker -> client().findBrokerAddressInPublish(broker) != null)) {
             return true;

@@ -23,20 +23,29 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs seeded scenarios on RocketMQ 5.5.0 and on Waystation, and compares their transcripts, which
- * it also writes to {@code target/differential}. {@code -Dseeds=n} sets the count and {@code
- * -DfirstSeed=n} the start.
+ * Runs seeded scenarios on RocketMQ 5.5.0 and on Waystation, compares their transcripts, and writes
+ * them to {@code target/differential}. {@code -Dseeds=n} sets the number of seeds, and {@code
+ * -DfirstSeed=n} sets the first seed.
  */
 @Tag("full")
 @Tag("interop")
 final class DifferentialTest {
-    /** Scenarios mostly wait for the clients' timers. */
+    /**
+     * The number of scenarios that run concurrently. It can be high because they mostly wait for
+     * client timers.
+     */
     private static final int CONCURRENT_SEEDS = 25;
 
-    /** RocketMQ can time out while it warms up. Waystation gets one attempt. */
+    /**
+     * The number of attempts per scenario on RocketMQ, which can time out while it warms up.
+     * Waystation gets one attempt.
+     */
     private static final int REFERENCE_ATTEMPTS = 3;
 
-    /** Spares cold JVMs a burst: the client's lock requests time out after one second. */
+    /**
+     * The delay between scenario starts. A burst on cold JVMs would exceed the client's one-second
+     * timeout for lock requests.
+     */
     private static final int START_INTERVAL_MS = 1_000;
 
     @BeforeAll
@@ -53,7 +62,7 @@ final class DifferentialTest {
                 IntStream.range(first, first + Integer.getInteger("seeds", 200))
                         .mapToObj(Scenario::of)
                         .toList();
-        var own = runAll(ServerKind.WAYSTATION, scenarios, 1);
+        var actual = runAll(ServerKind.WAYSTATION, scenarios, 1);
         var reference = runAll(ServerKind.ROCKETMQ, scenarios, REFERENCE_ATTEMPTS);
         return scenarios.stream()
                 .map(
@@ -64,13 +73,13 @@ final class DifferentialTest {
                                                 compare(
                                                         scenario,
                                                         reference.get(scenario).get(),
-                                                        own.get(scenario).get())));
+                                                        actual.get(scenario).get())));
     }
 
     private static void compare(
-            Scenario scenario, ScenarioRun.Result reference, ScenarioRun.Result own) {
-        assertTrue(own.isComplete(), own.transcript().getLast());
-        KnownDifferences.assertNoOthers(scenario, reference.transcript(), own.transcript());
+            Scenario scenario, ScenarioRun.Result reference, ScenarioRun.Result actual) {
+        assertTrue(actual.isComplete(), actual.transcript().getLast());
+        KnownDifferences.assertNoOthers(scenario, reference.transcript(), actual.transcript());
     }
 
     private static Map<Scenario, Future<ScenarioRun.Result>> runAll(

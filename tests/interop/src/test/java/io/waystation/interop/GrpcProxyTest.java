@@ -40,7 +40,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
-/** RocketMQ's gRPC client through Apache's proxy. */
+/** Tests RocketMQ's gRPC client against a server behind Apache's proxy. */
 @Tag("full")
 @Tag("interop")
 @Execution(ExecutionMode.CONCURRENT)
@@ -51,7 +51,7 @@ final class GrpcProxyTest {
     private static RocketMqProxy proxy;
     private static ClientConfiguration configuration;
 
-    /** Of the topic and the consumer group. */
+    /** The name of both the topic and the consumer group. */
     private final String name = UUID.randomUUID().toString();
 
     private final Deque<AutoCloseable> clients = new ArrayDeque<>();

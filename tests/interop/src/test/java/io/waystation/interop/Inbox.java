@@ -20,7 +20,7 @@ final class Inbox {
         failing.add(key);
     }
 
-    /** Returns whether the application has processed the message. */
+    /** Records a delivery. Returns false if the application should fail it, and true otherwise. */
     synchronized boolean accept(MessageExt message) {
         String description =
                 "%s %s tag=%s retries=%s"
@@ -47,7 +47,10 @@ final class Inbox {
         return deliveries.size();
     }
 
-    /** Removes the deliveries; if ordered, those of each queue keep their order of arrival. */
+    /**
+     * Removes and returns the deliveries in a deterministic order. If {@code isOrdered} is true,
+     * each queue's deliveries keep their arrival order.
+     */
     synchronized List<String> drain(boolean isOrdered) {
         deliveries.sort(Comparator.comparing(isOrdered ? Delivery::queue : Delivery::description));
         List<String> drained = deliveries.stream().map(Delivery::description).toList();

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Compares transcripts, allowing for the faults of RocketMQ that {@code docs/compatibility.md}
- * lists.
- */
+/** Compares transcripts, tolerating the RocketMQ bugs that {@code docs/compatibility.md} lists. */
 final class KnownDifferences {
     private static final Pattern DELIVERY = Pattern.compile("(.*) retries=(\\d+).*");
 
     private KnownDifferences() {}
 
-    /** RocketMQ can lose a reset that follows a consumer's restart. */
+    /**
+     * Returns whether RocketMQ's transcript ends with a lost offset reset, which can happen after a
+     * consumer restart.
+     */
     static boolean endsInLostReset(Scenario scenario, List<String> reference) {
         return !scenario.isPop() && reference.getLast().startsWith("incomplete: RESET_");
     }

@@ -18,12 +18,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A POP consumer on the client's request API, as the proxy uses it: the push consumer has no
- * ordered POP.
+ * A POP consumer that uses the client's low-level request API, as the proxy does, because the push
+ * consumer does not support ordered POP.
  */
 final class PopReceiver implements Receiver {
-    private static final long SHORT_MS = 2_000;
-    private static final long LONG_MS = 300_000;
+    private static final long SHORT_INVISIBLE_MS = 2_000;
+    private static final long LONG_INVISIBLE_MS = 300_000;
 
     private final Deployment deployment;
     private final Scenario scenario;
@@ -38,7 +38,7 @@ final class PopReceiver implements Receiver {
         this.inbox = inbox;
     }
 
-    /** Lets the next delivery expire without any response. */
+    /** Leaves the next delivery unacknowledged, so that its invisible time expires. */
     void abandonNext() {
         abandonsNext = true;
     }
@@ -68,47 +68,47 @@ final class PopReceiver implements Receiver {
         header.setTopic(name);
         header.setQueueId(-1);
         header.setMaxMsgNums(32);
-        header.setInvisibleTime(abandonsNext ? SHORT_MS : LONG_MS);
+        header.setInvisibleTime(abandonsNext ? SHORT_INVISIBLE_MS : LONG_INVISIBLE_MS);
         header.setBornTime(System.currentTimeMillis());
         header.setPollTime(0);
         header.setExpType(scenario.selector().getExpressionType());
         header.setExp(scenario.selector().getExpression());
         header.setOrder(scenario.isOrdered());
-        Popped popped = new Popped();
+        PopFuture future = new PopFuture();
         deployment
                 .api()
                 .popMessageAsync(
-                        broker, deployment.address(broker), header, Deployment.TIMEOUT_MS, popped);
-        return Objects.requireNonNullElse(popped.get().getMsgFoundList(), List.of());
+                        broker, deployment.address(broker), header, Deployment.TIMEOUT_MS, future);
+        return Objects.requireNonNullElse(future.get().getMsgFoundList(), List.of());
     }
 
-    private Settled acknowledge(MessageExt message, String receipt) throws Exception {
+    private AckFuture acknowledge(MessageExt message, String receipt) throws Exception {
         AckMessageRequestHeader header = new AckMessageRequestHeader();
         header.setConsumerGroup(name);
         header.setTopic(ExtraInfoUtil.getRealTopic(ExtraInfoUtil.split(receipt), name, name));
         header.setQueueId(message.getQueueId());
         header.setOffset(message.getQueueOffset());
         header.setExtraInfo(receipt);
-        Settled settled = new Settled();
+        AckFuture future = new AckFuture();
         deployment
                 .api()
                 .ackMessageAsync(
                         deployment.address(message.getBrokerName()),
                         Deployment.TIMEOUT_MS,
-                        settled,
+                        future,
                         header);
-        return settled;
+        return future;
     }
 
-    private Settled reject(MessageExt message, String receipt) throws Exception {
+    private AckFuture reject(MessageExt message, String receipt) throws Exception {
         ChangeInvisibleTimeRequestHeader header = new ChangeInvisibleTimeRequestHeader();
         header.setConsumerGroup(name);
         header.setTopic(ExtraInfoUtil.getRealTopic(ExtraInfoUtil.split(receipt), name, name));
         header.setQueueId(message.getQueueId());
         header.setOffset(message.getQueueOffset());
         header.setExtraInfo(receipt);
-        header.setInvisibleTime(SHORT_MS);
-        Settled settled = new Settled();
+        header.setInvisibleTime(SHORT_INVISIBLE_MS);
+        AckFuture future = new AckFuture();
         deployment
                 .api()
                 .changeInvisibleTimeAsync(
@@ -116,11 +116,12 @@ final class PopReceiver implements Receiver {
                         deployment.address(message.getBrokerName()),
                         header,
                         Deployment.TIMEOUT_MS,
-                        settled);
-        return settled;
+                        future);
+        return future;
     }
 
-    private static final class Popped extends CompletableFuture<PopResult> implements PopCallback {
+    private static final class PopFuture extends CompletableFuture<PopResult>
+            implements PopCallback {
         @Override
         public void onSuccess(PopResult result) {
             complete(result);
@@ -132,7 +133,8 @@ final class PopReceiver implements Receiver {
         }
     }
 
-    private static final class Settled extends CompletableFuture<AckResult> implements AckCallback {
+    private static final class AckFuture extends CompletableFuture<AckResult>
+            implements AckCallback {
         @Override
         public void onSuccess(AckResult result) {
             complete(result);

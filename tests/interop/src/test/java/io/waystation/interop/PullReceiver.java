@@ -13,7 +13,7 @@ import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 
 /** A push, orderly or lite pull consumer with its own connections. */
 final class PullReceiver implements Receiver {
-    /** A lite pull consumer blocks one thread for each queue. */
+    /** The size of the pull thread pool. A lite pull consumer blocks one thread for each queue. */
     private static final int PULL_THREADS = 64;
 
     private final String name;
@@ -23,7 +23,9 @@ final class PullReceiver implements Receiver {
     private DefaultMQPushConsumer push;
 
     /**
-     * @param name of both the topic and the consumer group
+     * Creates and starts the consumer.
+     *
+     * @param name the name of both the topic and the consumer group
      */
     PullReceiver(Deployment deployment, Scenario scenario, String name, Inbox inbox)
             throws Exception {

@@ -2,13 +2,13 @@ package io.waystation.interop;
 
 /** A running consumer of any kind, which passes messages to an {@link Inbox}. */
 interface Receiver {
-    /** Fetches messages, if the consumer has no threads of its own for that. */
+    /** Fetches messages. Does nothing if the consumer fetches on its own threads. */
     void poll() throws Exception;
 
-    /** Commits offsets now rather than at the client's interval. */
+    /** Commits offsets immediately, without waiting for the client's timer. */
     default void commit() {}
 
-    /** Reads the route and rebalances now rather than at the client's interval. */
+    /** Refreshes the route and rebalances immediately, without waiting for the client's timers. */
     default void refresh() {}
 
     default void stop() {}

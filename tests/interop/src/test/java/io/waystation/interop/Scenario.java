@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The life of one topic and one consumer group, derived from a seed. */
+/** A sequence of operations on one topic and one consumer group, generated from a seed. */
 record Scenario(int seed, Kind kind, int brokerGroups, boolean usesSql, List<Step> steps) {
     private static final int STEPS = 5;
 
@@ -32,7 +32,10 @@ record Scenario(int seed, Kind kind, int brokerGroups, boolean usesSql, List<Ste
         RECREATE
     }
 
-    /** Every ten consecutive seeds cover each consumer kind on one and on three broker groups. */
+    /**
+     * Generates the scenario for a seed. Any ten consecutive seeds cover each consumer kind on one
+     * and on three broker groups.
+     */
     static Scenario of(int seed) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Step> steps = new ArrayList<>(List.of(Step.SEND));

@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Runs a scenario on one deployment and records what the application and the admin API see. It
- * counts the deliveries that each step must cause, so that it knows when the step is over.
+ * Runs a scenario on one deployment and records the deliveries and admin API results in a
+ * transcript. It counts the deliveries that each step must cause, in order to detect when the step
+ * is complete.
  */
 final class ScenarioRun {
     private static final int[] QUEUE_COUNTS = {1, 2, 3, 4, 5, 8, 16};
@@ -34,7 +35,9 @@ final class ScenarioRun {
     private final Inbox inbox = new Inbox();
     private final List<String> transcript = new ArrayList<>();
 
-    /** For each stored message, whether the subscription matches it. */
+    /**
+     * The stored messages of each queue, each represented by whether it matches the subscription.
+     */
     private final Map<MessageQueue, List<Boolean>> stored = new TreeMap<>();
 
     private Receiver receiver;
@@ -42,11 +45,16 @@ final class ScenarioRun {
     private int sent;
     private int expected;
 
-    /** As last polled: a late commit can set an offset back for a moment. */
+    /**
+     * The consumer offsets from the last poll. They are not queried again, because a late commit
+     * can briefly move an offset back.
+     */
     private Map<MessageQueue, OffsetWrapper> lastProgress = Map.of();
 
     /**
-     * @param isComplete whether every step ended, with the expected number of deliveries
+     * The outcome and transcript of a run.
+     *
+     * @param isComplete whether every step finished with the expected number of deliveries
      */
     record Result(boolean isComplete, List<String> transcript) {}
 
@@ -64,7 +72,7 @@ final class ScenarioRun {
             for (Scenario.Step step : scenario.steps()) {
                 transcript.add(step.name());
                 perform(step);
-                if (!settle()) {
+                if (!awaitStepComplete()) {
                     transcript.add("incomplete: " + step);
                     return new Result(false, transcript);
                 }
@@ -261,13 +269,13 @@ final class ScenarioRun {
         return stored.keySet().stream().filter(queue -> queue.getQueueId() < queues).toList();
     }
 
-    private boolean settle() throws Exception {
-        boolean isSettled;
+    private boolean awaitStepComplete() throws Exception {
+        boolean isComplete;
         try {
             Deployment.await().until(this::isConsumed);
-            isSettled = inbox.size() == expected;
+            isComplete = inbox.size() == expected;
         } catch (ConditionTimeoutException e) {
-            isSettled = false;
+            isComplete = false;
         }
         transcript.add("received " + inbox.size() + " of " + expected);
         transcript.addAll(inbox.drain(scenario.isOrdered()));
@@ -275,13 +283,13 @@ final class ScenarioRun {
         recordTopic();
         record(
                 "progress",
-                isSettled ? lastProgress : progress(name),
+                isComplete ? lastProgress : progress(name),
                 offsets ->
                         offsets.getConsumerOffset()
                                 + "/"
                                 + offsets.getBrokerOffset()
                                 + (offsets.getLastTimestamp() > 0 ? "t" : ""));
-        return isSettled;
+        return isComplete;
     }
 
     private boolean isConsumed() throws Exception {
@@ -301,7 +309,10 @@ final class ScenarioRun {
                 .allMatch(offsets -> offsets.getConsumerOffset() == offsets.getBrokerOffset());
     }
 
-    /** RocketMQ indexes a message after it has acknowledged it. */
+    /**
+     * Returns whether all sent messages are visible in their queues. RocketMQ indexes a message
+     * only after acknowledging it.
+     */
     private boolean isStored() throws Exception {
         for (MessageQueue queue : readableQueues()) {
             if (deployment
@@ -348,8 +359,9 @@ final class ScenarioRun {
         }
     }
 
-    private <T> void record(String what, Map<MessageQueue, T> table, Function<T, Object> describe) {
-        StringBuilder line = new StringBuilder(what);
+    private <T> void record(
+            String title, Map<MessageQueue, T> table, Function<T, Object> describe) {
+        StringBuilder line = new StringBuilder(title);
         new TreeMap<>(table)
                 .forEach(
                         (queue, value) ->

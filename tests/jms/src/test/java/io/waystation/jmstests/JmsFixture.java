@@ -41,12 +41,15 @@ import javax.jms.Queue;
 import javax.jms.Session;
 import javax.jms.Topic;
 
-/** Gives each test its own destinations and closes what it opened. */
+/**
+ * The base class of the JMS tests. It gives each test its own destinations and closes the test's
+ * resources afterwards.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 public abstract class JmsFixture {
     protected static final long WAIT_MS = 30_000;
 
-    /** How long a test watches for something that must not happen. */
+    /** The time for which a test waits to verify that an event does not occur. */
     protected static final long QUIET_MS = 100;
 
     protected final String name = "TEST." + UUID.randomUUID();
@@ -142,7 +145,7 @@ public abstract class JmsFixture {
         return message.getIntProperty("JMSXDeliveryCount");
     }
 
-    /** Receives exactly these texts, in order, and no more. */
+    /** Asserts that the consumer receives exactly these texts, in order. */
     protected static void expect(MessageConsumer consumer, String... texts) throws JMSException {
         for (String expected : texts) {
             assertEquals(expected, text(next(consumer)));
@@ -191,7 +194,8 @@ public abstract class JmsFixture {
     }
 
     /**
-     * Passes on the message of a successful asynchronous send, or the exception of a failed one.
+     * Returns a listener that passes the message of a successful asynchronous send, or the
+     * exception of a failed one, to the consumer.
      */
     protected static CompletionListener onOutcome(Consumer<Object> outcomes) {
         return new CompletionListener() {

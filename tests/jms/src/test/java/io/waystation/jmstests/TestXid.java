@@ -10,7 +10,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** A transaction manager's own implementation of an Xid. */
+/** A third-party {@link Xid} implementation, such as a transaction manager would supply. */
 public record TestXid(String id) implements Xid {
     public TestXid() {
         this(UUID.randomUUID().toString());

@@ -20,7 +20,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
 
-/** A standalone node, or two sites of one node and a witness behind relays. For one thread. */
+/**
+ * A standalone node, or two single-node sites and a witness that are connected through relays. Not
+ * thread-safe.
+ */
 final class Deployment implements AutoCloseable {
     static final String TOPIC = "orders";
     static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -54,7 +54,7 @@ final class DrBenchmark implements Callable<Integer> {
     }
 
     public static void main(String[] arguments) {
-        // The nodes run in sessions of their own, so Ctrl-C does not reach them.
+        // The nodes run in separate process sessions, so Ctrl-C does not reach them.
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(
@@ -121,13 +121,16 @@ final class DrBenchmark implements Callable<Integer> {
             Cost before = measure(node, load, () -> sleep(seconds));
             long startNs = System.nanoTime();
             Cost during = measure(node, load, () -> node.command("backup", "create", target));
-            double length = (System.nanoTime() - startNs) / 1e9;
+            double durationSeconds = (System.nanoTime() - startNs) / 1e9;
             Cost after = measure(node, load, () -> sleep(seconds));
-            double usual = (before.perSecond + after.perSecond) / 2;
+            double baseline = (before.perSecond + after.perSecond) / 2;
             System.out.printf(
                     "| Producers' throughput lost during a full backup of %.0f s | %.0f %% (%.0f"
                             + " against %.0f messages/s) | at most 10 %% |%n",
-                    length, 100 * (1 - during.perSecond / usual), during.perSecond, usual);
+                    durationSeconds,
+                    100 * (1 - during.perSecond / baseline),
+                    during.perSecond,
+                    baseline);
         }
     }
 
@@ -198,38 +201,44 @@ final class DrBenchmark implements Callable<Integer> {
                             io.waystation.system.client.ProducerOptions.of("theirs")
                                     .timeoutMs(3_000)
                                     .pollMs(30_000));
-            try (OutageProbe own =
+            try (OutageProbe waystationProbe =
                             new OutageProbe(
                                     () ->
                                             ours.send(Message.of(Deployment.TOPIC, "probe"))
                                                             .offset()
                                                     >= 0);
-                    OutageProbe other =
+                    OutageProbe rocketMqProbe =
                             new OutageProbe(
                                     () ->
                                             theirs.send(Outgoing.of(Deployment.TOPIC, "probe"))
                                                     .ok())) {
-                List.of(own, other).forEach(OutageProbe::awaitRecovery);
+                List.of(waystationProbe, rocketMqProbe).forEach(OutageProbe::awaitRecovery);
                 for (String site : List.of("b", "a")) {
                     sites.command("dr", "switchover", "--to=" + site, "--yes");
-                    printOutage("Switchover to " + site, own, other, 5);
+                    printOutage("Switchover to " + site, waystationProbe, rocketMqProbe, 5);
                     sites.awaitMirroring();
                 }
                 sites.cluster().kill("a1");
-                printOutage("Automatic failover", own, other, 15);
+                printOutage("Automatic failover", waystationProbe, rocketMqProbe, 15);
             }
         }
     }
 
     private static void printOutage(
-            String event, OutageProbe own, OutageProbe other, int targetSeconds) {
+            String event,
+            OutageProbe waystationProbe,
+            OutageProbe rocketMqProbe,
+            int targetSeconds) {
         System.out.printf(
                 "| %s: send outage of Waystation's and RocketMQ's client | %.1f s, %.1f s | at most"
                         + " %d s for Waystation's |%n",
-                event, own.awaitRecovery(), other.awaitRecovery(), targetSeconds);
+                event,
+                waystationProbe.awaitRecovery(),
+                rocketMqProbe.awaitRecovery(),
+                targetSeconds);
     }
 
-    private static void sleep(double length) throws InterruptedException {
-        Thread.sleep(Math.round(length * 1_000));
+    private static void sleep(double durationSeconds) throws InterruptedException {
+        Thread.sleep(Math.round(durationSeconds * 1_000));
     }
 }

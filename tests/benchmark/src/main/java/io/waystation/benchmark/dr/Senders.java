@@ -15,11 +15,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** Sends with the Waystation client until it is closed. Thread-safe. */
+/** A load generator that sends with the Waystation client until it is closed. Thread-safe. */
 final class Senders implements AutoCloseable {
     static final int BODY_BYTES = 1_000;
 
-    /** Far more than a compressor's window holds. */
+    /**
+     * The number of distinct bodies. Their total size far exceeds a compression window, so
+     * repetition does not improve compression.
+     */
     private static final int DISTINCT_BODIES = 8_192;
 
     private final AtomicLong acknowledged = new AtomicLong();
@@ -73,7 +76,10 @@ final class Senders implements AutoCloseable {
         }
     }
 
-    /** Returns the count so far; fails if a send has failed, which would distort the figures. */
+    /**
+     * Returns the number of acknowledged sends. Throws if any send has failed, because failures
+     * would distort the results.
+     */
     long acknowledged() {
         if (failed.get() > 0) {
             throw new IllegalStateException(failed + " sends failed");

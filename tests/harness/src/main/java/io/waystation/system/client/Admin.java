@@ -3,30 +3,36 @@ package io.waystation.system.client;
 import java.util.Map;
 import java.util.Set;
 
-/** The administrator's calls of the client's tools. */
+/** The administrative operations of RocketMQ's tools library. */
 public interface Admin extends AutoCloseable {
 
     Route route(String topic);
 
     Set<String> topics();
 
-    /** The cluster's broker groups: name to (id to address). */
+    /**
+     * Returns the replica addresses of each broker group, keyed by group name and then by broker
+     * id.
+     */
     Map<String, Map<Long, String>> brokers();
 
-    /** Cluster names with the names of their broker groups. */
+    /** Returns the names of the broker groups in each cluster, keyed by cluster name. */
     Map<String, Set<String>> clusters();
 
     /**
-     * Makes or changes a topic on one broker.
+     * Creates or updates a topic on one broker.
      *
-     * @param permission 2 write + 4 read
+     * @param permission a bit mask: 2 for write, 4 for read
      */
     void putTopic(String brokerAddress, String topic, int queues, int permission);
 
-    /** Says that a consumer group asks for a topic's messages by POP; 5.x only. */
+    /** Sets a consumer group's request mode for a topic to POP. Requires a 5.x client. */
     void askByPop(String brokerAddress, String topic, String group);
 
-    /** How many messages of a topic a group has still to consume, by the offsets at the server. */
+    /**
+     * Returns a consumer group's lag on a topic in messages, based on the offsets committed on the
+     * server.
+     */
     long lag(String group, String topic);
 
     @Override

@@ -2,14 +2,18 @@ package io.waystation.system.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** A client's exception, carried over from its class loader. */
+/**
+ * Wraps a RocketMQ client exception in a type that is visible outside the client's class loader.
+ */
 public final class ClientFailure extends RuntimeException {
     private final String kind;
     private final int code;
 
     /**
-     * @param kind simple name of the client's exception class
-     * @param code response code, or -1 when the exception has none
+     * Creates a failure from the details of a client exception.
+     *
+     * @param kind the simple name of the client's exception class
+     * @param code the response code, or -1 if the exception has none
      */
     public ClientFailure(String kind, int code, @Nullable String message) {
         super(kind + " (code " + code + "): " + message);
@@ -21,7 +25,7 @@ public final class ClientFailure extends RuntimeException {
         return kind;
     }
 
-    /** The server's or the client's response code, -1 when there is none. */
+    /** Returns the server's or the client's response code, or -1 if there is none. */
     public int code() {
         return code;
     }

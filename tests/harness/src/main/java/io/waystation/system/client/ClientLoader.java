@@ -14,15 +14,18 @@ import java.util.Map;
 import java.util.function.BiFunction;
 
 /**
- * Loads one client version and the driver on top of it. Of the test's own classes it sees only the
- * interfaces of this package, so versions never meet. Loaders live as long as the JVM: the client's
- * threads do too.
+ * Loads one client version and the driver in an isolated class loader. Only the types in this
+ * package are shared with the tests, so versions cannot conflict. Loaders are never closed, because
+ * the client's threads live as long as the JVM.
  */
 final class ClientLoader {
     private static final String DRIVER = "io.waystation.system.driver.";
 
-    /** Longer than the clients' 3 s, after which a busy machine is a server that is not there. */
-    private static final int CONNECT_MS_MAX = 30_000;
+    /**
+     * The connect timeout. With the clients' default of 3 s, a server on a busy machine would
+     * appear unreachable.
+     */
+    private static final int CONNECT_TIMEOUT_MS = 30_000;
 
     private static final Map<ClientVersion, ClientLoader> LOADED =
             new EnumMap<>(ClientVersion.class);
@@ -46,18 +49,19 @@ final class ClientLoader {
         String key = "rocketmq.serialize.type";
         System.setProperty(key, version.serialization());
         System.setProperty(
-                "com.rocketmq.remoting.client.connect.timeout", Integer.toString(CONNECT_MS_MAX));
+                "com.rocketmq.remoting.client.connect.timeout",
+                Integer.toString(CONNECT_TIMEOUT_MS));
         try {
             ClassLoader loader =
-                    new URLClassLoader(version.name(), classPath(version), new Interfaces());
+                    new URLClassLoader(version.name(), classPath(version), new SharedTypesLoader());
             Class.forName("org.apache.rocketmq.remoting.protocol.RemotingCommand", true, loader);
-            Object made =
+            Object instance =
                     Class.forName(DRIVER + "DriverFactory", true, loader)
                             .getConstructor()
                             .newInstance();
             @SuppressWarnings("unchecked")
             BiFunction<String, Identity, RocketClient> factory =
-                    (BiFunction<String, Identity, RocketClient>) made;
+                    (BiFunction<String, Identity, RocketClient>) instance;
             return new ClientLoader(factory);
         } catch (ReflectiveOperationException | MalformedURLException e) {
             throw new IllegalStateException("client " + version + " cannot be loaded", e);
@@ -75,11 +79,14 @@ final class ClientLoader {
         return urls.toArray(URL[]::new);
     }
 
-    /** Parent of a client's loader: the JDK and the interfaces that driver and test share. */
-    private static final class Interfaces extends ClassLoader {
+    /**
+     * The parent of a client's class loader. It exposes only the JDK and the types that the driver
+     * and the tests share.
+     */
+    private static final class SharedTypesLoader extends ClassLoader {
         private static final String SHARED = "io.waystation.system.client.";
 
-        Interfaces() {
+        SharedTypesLoader() {
             super("interfaces", ClassLoader.getPlatformClassLoader());
         }
 

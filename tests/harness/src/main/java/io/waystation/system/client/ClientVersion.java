@@ -1,10 +1,10 @@
 package io.waystation.system.client;
 
-/** The clients that every compatibility test is run with. */
+/** The RocketMQ client versions that the compatibility tests run with. */
 public enum ClientVersion {
     V4_9_8("4.9.8", "JSON"),
     V5_5_0("5.5.0", "JSON"),
-    /** 5.5.0 with the binary header. */
+    /** Version 5.5.0 with binary instead of JSON header serialization. */
     V5_5_0_BINARY("5.5.0", "ROCKETMQ");
 
     private final String version;
@@ -15,31 +15,31 @@ public enum ClientVersion {
         this.serialization = serialization;
     }
 
-    /** The Apache version, also the name of the folder its jars are in. */
+    /** Returns the Apache RocketMQ version, which also identifies the directory of its jars. */
     public String version() {
         return version;
     }
 
-    /** Value of the client's {@code rocketmq.serialize.type}. */
+    /** Returns the value of the client's {@code rocketmq.serialize.type} property. */
     String serialization() {
         return serialization;
     }
 
-    /** A client for the cluster behind this name server, {@code host:port}. */
+    /** Creates a client for the name server at the given {@code host:port}. */
     public RocketClient connect(String nameServer) {
         return connect(nameServer, Identity.NONE);
     }
 
     /**
-     * The same in a zone.
+     * Creates a client that declares its zone in each request.
      *
-     * @param zone which its clients declare; empty: none
+     * @param zone the zone name, or empty to declare none
      */
     public RocketClient connect(String nameServer, String zone) {
-        return connect(nameServer, Identity.in(zone));
+        return connect(nameServer, Identity.inZone(zone));
     }
 
-    /** The same for somebody who says who he is. */
+    /** Creates a client that uses the given zone or credentials. */
     public RocketClient connect(String nameServer, Identity identity) {
         return ClientLoader.of(this).connect(nameServer, identity);
     }

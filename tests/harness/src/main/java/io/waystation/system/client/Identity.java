@@ -3,20 +3,21 @@ package io.waystation.system.client;
 import java.nio.file.Path;
 
 /**
- * What a client says of itself with each request.
+ * The zone and credentials that a client uses for its requests.
  *
- * @param zone where it is; empty: it does not say
- * @param keys file like the {@code tools.yml} of the tools, by which it signs; empty: it does not
+ * @param zone the client's zone, or empty to declare none
+ * @param keys the path of a credentials file in the format of RocketMQ's {@code tools.yml}, or
+ *     empty for unsigned requests
  */
 public record Identity(String zone, String keys) {
 
-    static final Identity NONE = in("");
+    static final Identity NONE = inZone("");
 
-    static Identity in(String zone) {
+    static Identity inZone(String zone) {
         return new Identity(zone, "");
     }
 
-    /** One that signs its requests. */
+    /** Returns an identity that signs requests with the credentials in the given file. */
     public static Identity by(Path keys) {
         return new Identity("", keys.toString());
     }

@@ -2,10 +2,10 @@ package io.waystation.system.client;
 
 import java.util.List;
 
-/** The lite pull consumer; either subscribed or assigned. */
+/** RocketMQ's lite pull consumer, with either a topic subscription or manually assigned queues. */
 public interface LiteConsumer extends AutoCloseable {
 
-    /** The next messages, none when the time has run out. */
+    /** Returns the next messages, or an empty list if the timeout expires. */
     List<Received> poll(long timeoutMs);
 
     void seek(QueueRef queue, long offset);
@@ -14,13 +14,16 @@ public interface LiteConsumer extends AutoCloseable {
 
     void seekToEnd(QueueRef queue);
 
-    /** The queues that the topic has. */
+    /** Returns the queues of a topic. */
     List<QueueRef> queues(String topic);
 
-    /** Sends this offset as the group's. */
+    /** Commits the group's offset for a queue. */
     void commit(QueueRef queue, long offset);
 
-    /** The group's offset of that queue as this member knows it, -1 when there is none. */
+    /**
+     * Returns the group's committed offset for a queue as seen by this consumer, or -1 if there is
+     * none.
+     */
     long committed(QueueRef queue);
 
     @Override

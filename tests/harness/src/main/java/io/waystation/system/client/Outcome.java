@@ -1,9 +1,9 @@
 package io.waystation.system.client;
 
-/** How a transaction ended, as its producer says. */
+/** The outcome of a local transaction, as reported by its producer. */
 public enum Outcome {
     COMMIT,
     ROLLBACK,
-    /** It does not know yet. */
+    /** The producer has not determined the outcome yet. */
     UNKNOWN
 }

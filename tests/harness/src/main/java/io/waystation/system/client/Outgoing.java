@@ -3,10 +3,11 @@ package io.waystation.system.client;
 import java.util.Map;
 
 /**
- * A message to send; empty tags and keys mean none.
+ * A message to send. Empty tags or keys are omitted.
  *
- * @param delayLevel 0 for none
- * @param deliverAtMs epoch milliseconds; 0 for none; from client 5.5.0 on
+ * @param delayLevel the delay level, or 0 for no delay
+ * @param deliverAtMs the delivery time in epoch milliseconds, or 0 for immediate delivery; requires
+ *     client 5.5.0
  */
 public record Outgoing(
         String topic,

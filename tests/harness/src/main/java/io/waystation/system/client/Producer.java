@@ -3,44 +3,53 @@ package io.waystation.system.client;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A producer. Calls throw {@link ClientFailure} when the client's own call throws; thread-safe. */
+/**
+ * A RocketMQ producer. Its methods throw {@link ClientFailure} if the underlying client throws.
+ * Thread-safe.
+ */
 public interface Producer extends AutoCloseable {
 
-    /** Sends and waits; the client chooses the queue. */
+    /** Sends a message synchronously to a queue that the client selects. */
     Sent send(Outgoing message);
 
-    /** Sends to this queue and waits. */
+    /** Sends a message synchronously to the given queue. */
     Sent send(Outgoing message, QueueRef queue);
 
-    /** Sends through the client's queue selector: the queue with the index {@code key mod size}. */
+    /**
+     * Sends a message synchronously with a queue selector, which picks the queue at index {@code
+     * key % size}.
+     */
     Sent sendSelected(Outgoing message, int key);
 
-    /** Sends messages of one topic in one request and waits. */
+    /** Sends messages of one topic synchronously in a single request. */
     Sent sendBatch(List<Outgoing> messages);
 
-    /** As {@link #sendBatch(List)}, to this queue. */
+    /** Sends a batch synchronously to the given queue. */
     Sent sendBatch(List<Outgoing> messages, QueueRef queue);
 
-    /** Sends; the future ends with the answer or with a {@link ClientFailure}. */
+    /**
+     * Sends a message asynchronously. The future completes with the result, or fails with a {@link
+     * ClientFailure}.
+     */
     CompletableFuture<Sent> sendAsync(Outgoing message);
 
-    /** Sends without waiting for an answer; there is none. */
+    /** Sends a one-way message, for which the server sends no response. */
     void sendOneWay(Outgoing message);
 
-    /** Sends a message that waits for its time; the handle by which it is recalled. */
+    /** Sends a scheduled message and returns its recall handle. */
     String sendRecallable(Outgoing message);
 
     /**
-     * Recalls a message that waits for its time.
+     * Recalls a scheduled message that has not been delivered yet.
      *
-     * @return the id that the client gave it
+     * @return the client-generated id of the recalled message
      */
     String recall(String topic, String handle);
 
-    /** Sends a request and waits for whoever consumes it to answer; gives the answer's body. */
+    /** Sends a request message, waits for a consumer's reply, and returns the reply's body. */
     String request(Outgoing message, long timeoutMs);
 
-    /** The queues that the topic's route lists for writing. */
+    /** Returns the writable queues in the topic's route. */
     List<QueueRef> queues(String topic);
 
     @Override

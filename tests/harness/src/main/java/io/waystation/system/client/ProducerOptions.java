@@ -1,13 +1,13 @@
 package io.waystation.system.client;
 
 /**
- * How a producer is made.
+ * The configuration of a producer.
  *
- * @param retries how often the client sends again after a failed send, synchronous or asynchronous
- * @param bytesMax the client's own limit of a body
- * @param compressOver bodies with more bytes are compressed
- * @param isTraced whether it sends what it did to the trace topic
- * @param pollMs how often it asks the name servers for routes
+ * @param retries the number of retries after a failed synchronous or asynchronous send
+ * @param bytesMax the client-side limit on the body size
+ * @param compressOver the body size in bytes above which the client compresses
+ * @param isTraced whether message tracing is enabled
+ * @param pollMs the interval at which the client polls the name servers for routes
  */
 public record ProducerOptions(
         String group,
@@ -18,10 +18,16 @@ public record ProducerOptions(
         boolean isTraced,
         int pollMs) {
 
-    /** Quicker than the clients' 30 s: tests wait for routes to be known. */
+    /**
+     * The route polling interval. It is shorter than the clients' default of 30 s because tests
+     * wait for route updates.
+     */
     private static final int POLL_MS = 1000;
 
-    /** The client's defaults, with more time than its 3 s: a slow test machine is no fault. */
+    /**
+     * Returns the client's defaults, except that the send timeout is longer than 3 s to tolerate
+     * slow test machines.
+     */
     public static ProducerOptions of(String group) {
         return new ProducerOptions(group, 30_000, 2, 4 * 1024 * 1024, 4096, false, POLL_MS);
     }

@@ -2,15 +2,18 @@ package io.waystation.system.client;
 
 import java.util.List;
 
-/** The old pull consumer: the caller keeps its own pace and offsets. */
+/** RocketMQ's legacy pull consumer. The caller issues each pull and manages the offsets. */
 public interface PullConsumer extends AutoCloseable {
 
     List<QueueRef> queues(String topic);
 
-    /** One pull that is answered at once. */
+    /** Pulls once without long polling. */
     Pulled pull(QueueRef queue, String expression, long offset, int countMax);
 
-    /** One pull that the server may hold for 20 s while there is no new message. */
+    /**
+     * Pulls once with long polling. The server holds the request for up to 20 s if there is no new
+     * message.
+     */
     Pulled pullOrWait(QueueRef queue, String expression, long offset, int countMax);
 
     long minOffset(QueueRef queue);
@@ -19,10 +22,10 @@ public interface PullConsumer extends AutoCloseable {
 
     long offsetAt(QueueRef queue, long timestampMs);
 
-    /** Sends the offset to the server and waits for its answer. */
+    /** Commits an offset and waits for the server's response. */
     void commit(QueueRef queue, long offset);
 
-    /** The group's offset at the server, -1 when there is none. */
+    /** Returns the group's committed offset on the server, or -1 if there is none. */
     long committed(QueueRef queue);
 
     @Override

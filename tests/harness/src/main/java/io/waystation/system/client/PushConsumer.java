@@ -5,13 +5,18 @@ import java.util.List;
 /** A running push consumer. */
 public interface PushConsumer extends AutoCloseable {
 
-    /** The queues that this member holds now, retry topic left out. */
+    /**
+     * Returns the queues currently assigned to this consumer, excluding those of the retry topic.
+     */
     List<QueueRef> assigned();
 
-    /** Looks for its queues, as it does by itself every 20 s; returns before it has. */
+    /** Triggers an asynchronous rebalance. The client also rebalances automatically every 20 s. */
     void rebalance();
 
-    /** Sends its offsets, as it does by itself, but not in its first 10 s; waits for no answer. */
+    /**
+     * Commits the offsets without waiting for a response. The client's automatic commits start only
+     * 10 s after startup.
+     */
     void commit();
 
     /** Commits its offsets and leaves the group. */

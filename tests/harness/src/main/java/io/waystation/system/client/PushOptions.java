@@ -1,12 +1,13 @@
 package io.waystation.system.client;
 
 /**
- * How a push consumer is made.
+ * The configuration of a push consumer.
  *
- * @param from where a group without an offset begins
- * @param timestampMs for {@link StartFrom#TIMESTAMP}; the client's protocol has whole seconds
- * @param commitIntervalMs how often the client sends its offsets to the server
- * @param style what else is other than a plain consumer
+ * @param from the start position for a group without a committed offset
+ * @param timestampMs the start time for {@link StartFrom#TIMESTAMP}; the client truncates it to
+ *     whole seconds
+ * @param commitIntervalMs the interval between automatic offset commits
+ * @param style the less common options
  */
 public record PushOptions(
         String group,
@@ -18,7 +19,7 @@ public record PushOptions(
         int commitIntervalMs,
         Style style) {
 
-    /** Where a group without an offset begins. */
+    /** The start position for a group without a committed offset. */
     public enum StartFrom {
         FIRST,
         LAST,
@@ -26,13 +27,13 @@ public record PushOptions(
     }
 
     /**
-     * What few consumers want.
+     * The less common options of a push consumer.
      *
-     * @param isOrderly one message of a queue after the other, under the queue's lock
-     * @param isSql whether the expression is SQL92, otherwise tags
-     * @param retriesMax the client's own limit; -1 for its default
-     * @param isTraced whether it sends what it did to the trace topic
-     * @param secondTopic of which it wants everything, too; empty: none
+     * @param isOrderly whether each queue's messages are consumed in order, under the queue's lock
+     * @param isSql true if the filter expression is SQL92, false if it is a tag expression
+     * @param retriesMax the client-side limit on redeliveries, or -1 for the client's default
+     * @param isTraced whether message tracing is enabled
+     * @param secondTopic an additional topic to subscribe to without a filter, or empty for none
      */
     public record Style(
             boolean isOrderly,
@@ -43,7 +44,10 @@ public record PushOptions(
         static final Style PLAIN = new Style(false, false, -1, false, "");
     }
 
-    /** Clustering, every tag, from the first message on, the client's own commit interval. */
+    /**
+     * Returns the default options: clustering mode, all tags, start at the earliest offset, and the
+     * client's default commit interval.
+     */
     public static PushOptions of(String group, String topic) {
         return new PushOptions(group, topic, "*", false, StartFrom.FIRST, 0, 5000, Style.PLAIN);
     }
@@ -60,7 +64,7 @@ public record PushOptions(
                 style);
     }
 
-    /** Filtered by an SQL92 expression. */
+    /** Returns a copy that filters by an SQL92 expression. */
     public PushOptions filteredBySql(String newExpression) {
         return filteredBy(newExpression)
                 .styled(
@@ -92,7 +96,7 @@ public record PushOptions(
                 new Style(style.isOrderly, style.isSql, style.retriesMax, true, style.secondTopic));
     }
 
-    /** Subscribes to all of another topic, too. */
+    /** Returns a copy that also subscribes to a second topic, without a filter. */
     public PushOptions and(String secondTopic) {
         return styled(
                 new Style(

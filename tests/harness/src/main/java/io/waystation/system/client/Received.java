@@ -3,11 +3,11 @@ package io.waystation.system.client;
 import java.util.Map;
 
 /**
- * A message as a consumer got it; empty tags and keys mean none.
+ * A message as received by a consumer. Absent tags and keys are empty strings.
  *
- * @param storedBytes size of the record as it came over the wire, header included
- * @param bornMs when the producer made it, epoch milliseconds
- * @param storedMs when the server stored it, epoch milliseconds
+ * @param storedBytes the size of the record on the wire, including its header
+ * @param bornMs the time at which the producer created the message, in epoch milliseconds
+ * @param storedMs the time at which the server stored the message, in epoch milliseconds
  */
 public record Received(
         QueueRef queue,

@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * One version of the RocketMQ client, speaking to one name server. What it makes is started and is
- * closed with it, newest first.
+ * A factory for the producers and consumers of one RocketMQ client version, connected to one name
+ * server. They are returned started, and are closed when this client is closed.
  */
 public interface RocketClient extends AutoCloseable {
 
@@ -18,38 +18,44 @@ public interface RocketClient extends AutoCloseable {
     }
 
     /**
-     * A producer of transactions.
+     * Starts a transactional producer.
      *
-     * @param check answers when the server asks how a transaction ended; called by the client's
+     * @param check returns the outcome for the server's transaction checks; called on the client's
      *     threads
      */
     TransactionProducer transactionProducer(String group, Function<Received, Outcome> check);
 
     /**
-     * Starts a push consumer that consumes each message by itself.
+     * Starts a push consumer that consumes one message at a time.
      *
-     * @param handler called by the client's threads; false sends the message to the retry topic
+     * @param handler called on the client's threads; returns false to send the message to the retry
+     *     topic
      */
     PushConsumer pushConsumer(PushOptions options, Predicate<Received> handler);
 
     /**
-     * The same by POP, if the group is to ask for the topic in this way; 5.x only.
+     * Starts a push consumer that uses POP if that is the group's request mode for the topic.
+     * Requires a 5.x client.
      *
-     * @param invisibleMs how long others do not see a message, at least 5,000
+     * @param invisibleMs the time for which a delivered message is invisible to other consumers, at
+     *     least 5,000
      */
     PushConsumer popConsumer(PushOptions options, long invisibleMs, Predicate<Received> handler);
 
-    /** Starts a push consumer that answers requests: from a request's body to its answer's. */
-    PushConsumer replier(String group, String topic, UnaryOperator<String> answer);
+    /**
+     * Starts a push consumer that replies to request messages. The function maps a request's body
+     * to the reply's body.
+     */
+    PushConsumer replier(String group, String topic, UnaryOperator<String> responder);
 
     PullConsumer pullConsumer(String group);
 
-    /** A lite pull consumer without automatic commit, subscribed to a topic. */
+    /** Starts a lite pull consumer that subscribes to a topic, with auto-commit disabled. */
     LiteConsumer subscribed(String group, String topic, String expression);
 
     /**
-     * A lite pull consumer without automatic commit, given its queues; filtered when it has a
-     * topic's expression.
+     * Starts a lite pull consumer with manually assigned queues and auto-commit disabled. The
+     * filter expression applies to each of their topics.
      */
     LiteConsumer assigned(String group, List<QueueRef> queues, String expression);
 
@@ -58,7 +64,7 @@ public interface RocketClient extends AutoCloseable {
     /**
      * Runs a command of this version's {@code mqadmin} against the name server.
      *
-     * @return what it has printed, errors included; a failed command prints its stack trace
+     * @return the command's standard output and error; a failed command prints its stack trace
      */
     String mqadmin(String... command);
 

@@ -1,13 +1,13 @@
 package io.waystation.system.client;
 
 /**
- * The server's answer to a send.
+ * The result of a send.
  *
- * @param status the client's name for it, {@code SEND_OK} when all is well
- * @param msgId the id that the client made
- * @param offsetMsgId the id that the server made; of a batch, several with commas between
- * @param queue where it was stored
- * @param offset its offset there; of a batch, the first one
+ * @param status the name of the client's send status, {@code SEND_OK} on success
+ * @param msgId the client-generated message id
+ * @param offsetMsgId the server-generated message id; a comma-separated list for a batch
+ * @param queue the queue in which the message was stored
+ * @param offset the queue offset of the message, or of the first message of a batch
  */
 public record Sent(String status, String msgId, String offsetMsgId, QueueRef queue, long offset) {
 

@@ -1,11 +1,12 @@
 package io.waystation.system.client;
 
 /**
- * A producer of transactions. Calls throw {@link ClientFailure} when the client's own call throws.
+ * A transactional producer. Its methods throw {@link ClientFailure} if the underlying client
+ * throws.
  */
 public interface TransactionProducer extends AutoCloseable {
 
-    /** Sends a half message and, when it is stored, says this of its transaction. */
+    /** Sends a half message and, once it is stored, reports the given transaction outcome. */
     Sent send(Outgoing message, Outcome outcome);
 
     @Override

@@ -1,6 +1,6 @@
 /**
- * What a test asks of a RocketMQ client, whatever its version; implemented by the driver, which
- * each version's class loader loads for itself.
+ * Version-independent interfaces through which tests use a RocketMQ client. The driver package
+ * implements them and is loaded separately for each client version.
  */
 @NullMarked
 package io.waystation.system.client;

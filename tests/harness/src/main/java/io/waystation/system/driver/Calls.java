@@ -8,19 +8,25 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.TimeUnit;
 
-/** Client calls with their exceptions turned into ours, which every class loader knows. */
+/**
+ * Runs RocketMQ client calls and translates their exceptions to {@link ClientFailure}, which all
+ * class loaders share.
+ */
 final class Calls {
-    /** The client's own code for a topic that it knows no queues of. */
+    /** The client's error code for a topic without a known route. */
     private static final int NO_ROUTE = 10005;
 
-    /** So long a call waits while another thread of its client looks for routes. */
-    private static final long LOOK_NS_MAX = TimeUnit.SECONDS.toNanos(3);
+    /**
+     * The time for which a call waits for the client's route lock while another thread refreshes
+     * the routes.
+     */
+    private static final long ROUTE_LOCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
-    static final int TRIES_MAX = 20;
+    static final int ATTEMPTS_MAX = 20;
 
     private Calls() {}
 
-    /** A call that may throw what the clients throw. */
+    /** A client call that returns a result and may throw any exception. */
     interface Call<T> {
         T run() throws Exception;
     }
@@ -31,9 +37,9 @@ final class Calls {
     }
 
     /**
-     * Makes the call, and again when the client has not looked for a route at all: on a busy
-     * machine its own round takes longer than a call waits for that, and the call fails as if there
-     * were no such topic. Nothing was sent then.
+     * Runs a call, and retries it if it timed out waiting for the client's route lock. On a busy
+     * machine the background route refresh can hold the lock for that long, and the call then fails
+     * as if the topic did not exist. The retry is safe because nothing was sent.
      */
     static <T> T get(Call<T> call) {
         for (int i = 1; ; i++) {
@@ -42,16 +48,19 @@ final class Calls {
                 return call.run();
             } catch (Exception e) {
                 ClientFailure failure = failure(e);
-                boolean hasWaited = System.nanoTime() - startNs >= LOOK_NS_MAX;
-                if (!isWithoutRoute(failure) || !hasWaited || i == TRIES_MAX) {
+                boolean hasWaited = System.nanoTime() - startNs >= ROUTE_LOCK_TIMEOUT_NS;
+                if (!isRouteMissing(failure) || !hasWaited || i == ATTEMPTS_MAX) {
                     throw failure;
                 }
             }
         }
     }
 
-    /** Also when the route would have told the address of a queue's broker. */
-    private static boolean isWithoutRoute(ClientFailure failure) {
+    /**
+     * Returns whether a failure reports a missing route, either for the topic or for the address of
+     * a queue's broker.
+     */
+    private static boolean isRouteMissing(ClientFailure failure) {
         return failure.code() == NO_ROUTE
                 || String.valueOf(failure.getMessage()).contains("] not exist");
     }
@@ -64,7 +73,9 @@ final class Calls {
                 });
     }
 
-    /** A getter of a class whose package differs between the versions. */
+    /**
+     * Invokes a getter by reflection, for classes whose package differs between client versions.
+     */
     static Object read(Object from, String getter) {
         return get(() -> from.getClass().getMethod(getter).invoke(from));
     }
@@ -80,14 +91,17 @@ final class Calls {
         return failure;
     }
 
-    /** The code of the exception or of what caused it: the client wraps a server's answer. */
+    /**
+     * Returns the first response code in the chain of causes, or -1. The client wraps a server's
+     * error in its own exceptions.
+     */
     private static int code(@Nullable Throwable from) {
         for (Throwable at = from; at != null; at = at.getCause()) {
-            if (at instanceof MQBrokerException answered) {
-                return answered.getResponseCode();
+            if (at instanceof MQBrokerException brokerError) {
+                return brokerError.getResponseCode();
             }
-            if (at instanceof MQClientException refused && refused.getResponseCode() > 0) {
-                return refused.getResponseCode();
+            if (at instanceof MQClientException clientError && clientError.getResponseCode() > 0) {
+                return clientError.getResponseCode();
             }
         }
         return -1;

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * {@link Admin} on {@link DefaultMQAdminExt}. Its answers are read by reflection: their classes are
- * in one package in 4.x and in another in 5.x.
+ * Implements {@link Admin} with {@link DefaultMQAdminExt}. Results are read by reflection, because
+ * their classes are in different packages in 4.x and 5.x.
  */
 final class DriverAdmin implements Admin {
     private final DefaultMQAdminExt admin;
@@ -68,7 +68,7 @@ final class DriverAdmin implements Admin {
                 .forEach(
                         (name, members) -> {
                             Set<String> names = new TreeSet<>();
-                            ((Collection<?>) members).forEach(one -> names.add((String) one));
+                            ((Collection<?>) members).forEach(member -> names.add((String) member));
                             clusters.put((String) name, names);
                         });
         return clusters;
@@ -92,8 +92,8 @@ final class DriverAdmin implements Admin {
                         .filter(mode -> mode.toString().equals("POP"))
                         .findFirst()
                         .orElseThrow();
-        long limitMs = DriverClient.TIMEOUT_MS;
-        Calls.run(() -> setter.invoke(admin, brokerAddress, topic, group, pop, 0, limitMs));
+        long timeoutMs = DriverClient.TIMEOUT_MS;
+        Calls.run(() -> setter.invoke(admin, brokerAddress, topic, group, pop, 0, timeoutMs));
     }
 
     @Override

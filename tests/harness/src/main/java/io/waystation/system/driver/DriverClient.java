@@ -31,12 +31,18 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Makes clients of the version that this class was loaded with. */
+/** Creates producers and consumers of the client version in this class's class loader. */
 final class DriverClient implements RocketClient {
-    /** Quicker than the clients' 30 s: tests wait for routes and subscriptions to be known. */
+    /**
+     * The route polling and heartbeat interval. It is shorter than the clients' default of 30 s
+     * because tests wait for routes and subscriptions to propagate.
+     */
     private static final int REFRESH_MS = 1000;
 
-    /** Longer than the clients' 3 to 6 s: a slow test machine is no fault. */
+    /**
+     * The request timeout. It is longer than the clients' defaults of 3 to 6 s to tolerate slow
+     * test machines.
+     */
     static final int TIMEOUT_MS = 30_000;
 
     private final String nameServer;
@@ -54,11 +60,14 @@ final class DriverClient implements RocketClient {
         if (!identity.keys().isEmpty()) {
             return AclUtils.getAclRPCHook(identity.keys());
         }
-        return identity.zone().isEmpty() ? null : new DeclaredZone(identity.zone());
+        return identity.zone().isEmpty() ? null : new ZoneHook(identity.zone());
     }
 
-    /** Says with each request where the client is, as 5.x does by itself for a whole process. */
-    private record DeclaredZone(String name) implements RPCHook {
+    /**
+     * Adds the client's zone to each request. The 5.x client supports this itself, but only with
+     * one zone per process.
+     */
+    private record ZoneHook(String name) implements RPCHook {
         @Override
         public void doBeforeRequest(String address, RemotingCommand request) {
             request.addExtField("__ZONE_NAME", name);
@@ -67,11 +76,13 @@ final class DriverClient implements RocketClient {
         @Override
         public void doAfterResponse(
                 String address, RemotingCommand request, RemotingCommand response) {
-            // It says nothing about zones.
+            // Responses carry no zone information.
         }
     }
 
-    /** Settings that all share; each client is an instance, with connections, of its own. */
+    /**
+     * Applies the common settings. A unique instance name gives each client its own connections.
+     */
     static void configure(ClientConfig client, String nameServer) {
         client.setNamesrvAddr(nameServer);
         client.setInstanceName(UUID.randomUUID().toString());
@@ -80,59 +91,58 @@ final class DriverClient implements RocketClient {
         client.setMqClientApiTimeout(TIMEOUT_MS);
     }
 
-    /** Questions for queues and offsets; a client has to be started before. */
-    static void askPatiently(MQClientInstance client) {
+    /** Extends the timeout of queue and offset queries. The client must already be started. */
+    static void extendAdminTimeout(MQClientInstance client) {
         client.getMQAdminImpl().setTimeoutMillis(TIMEOUT_MS);
     }
 
     @Override
     public Producer producer(ProducerOptions options) {
-        return opened(new DriverProducer(nameServer, hook, options));
+        return register(new DriverProducer(nameServer, hook, options));
     }
 
     @Override
     public TransactionProducer transactionProducer(
             String group, Function<Received, Outcome> check) {
-        return opened(new DriverTransactionProducer(nameServer, hook, group, check));
+        return register(new DriverTransactionProducer(nameServer, hook, group, check));
     }
 
     @Override
     public PushConsumer pushConsumer(PushOptions options, Predicate<Received> handler) {
-        return opened(new DriverPushConsumer(nameServer, hook, options, 0, handler));
+        return register(new DriverPushConsumer(nameServer, hook, options, 0, handler));
     }
 
     @Override
     public PushConsumer popConsumer(
             PushOptions options, long invisibleMs, Predicate<Received> handler) {
-        return opened(new DriverPushConsumer(nameServer, hook, options, invisibleMs, handler));
+        return register(new DriverPushConsumer(nameServer, hook, options, invisibleMs, handler));
     }
 
     @Override
-    public PushConsumer replier(String group, String topic, UnaryOperator<String> answer) {
-        return opened(new DriverReplier(nameServer, hook, group, topic, answer));
+    public PushConsumer replier(String group, String topic, UnaryOperator<String> responder) {
+        return register(new DriverReplier(nameServer, hook, group, topic, responder));
     }
 
     @Override
     public PullConsumer pullConsumer(String group) {
-        return opened(new DriverPullConsumer(nameServer, hook, group));
+        return register(new DriverPullConsumer(nameServer, hook, group));
     }
 
     @Override
     public LiteConsumer subscribed(String group, String topic, String expression) {
-        return opened(DriverLiteConsumer.subscribed(nameServer, hook, group, topic, expression));
+        return register(DriverLiteConsumer.subscribed(nameServer, hook, group, topic, expression));
     }
 
     @Override
     public LiteConsumer assigned(String group, List<QueueRef> queues, String expression) {
-        return opened(DriverLiteConsumer.assigned(nameServer, hook, group, queues, expression));
+        return register(DriverLiteConsumer.assigned(nameServer, hook, group, queues, expression));
     }
 
     @Override
     public Admin admin() {
-        return opened(new DriverAdmin(nameServer, hook));
+        return register(new DriverAdmin(nameServer, hook));
     }
 
-    /** All at a time: the shutdown of each waits for threads that sleep for seconds. */
     @Override
     public String mqadmin(String... command) {
         return Mqadmin.run(nameServer, hook, identity.keys(), command);
@@ -140,7 +150,8 @@ final class DriverClient implements RocketClient {
 
     @Override
     public synchronized void close() {
-        try (ExecutorService executor = Executors.newCachedThreadPool()) {
+        /* Closes in parallel, because each shutdown waits seconds for sleeping threads. */ try (ExecutorService
+                executor = Executors.newCachedThreadPool()) {
             CompletableFuture.allOf(
                             opened.stream()
                                     .map(it -> (Runnable) () -> Calls.run(it::close))
@@ -151,8 +162,8 @@ final class DriverClient implements RocketClient {
         opened.clear();
     }
 
-    private synchronized <T extends AutoCloseable> T opened(T made) {
-        opened.add(made);
-        return made;
+    private synchronized <T extends AutoCloseable> T register(T resource) {
+        opened.add(resource);
+        return resource;
     }
 }

@@ -8,8 +8,8 @@ import org.apache.rocketmq.common.MQVersion;
 import java.util.function.BiFunction;
 
 /**
- * What the class loader of a client version looks for: makes a client for a name server, with what
- * it says of itself.
+ * The driver's entry point, which is loaded by name for each client version. It creates a client
+ * from a name server address and an {@link Identity}.
  */
 public final class DriverFactory implements BiFunction<String, Identity, RocketClient> {
 

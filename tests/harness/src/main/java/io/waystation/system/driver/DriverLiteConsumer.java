@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 
-/** {@link LiteConsumer} on {@link DefaultLitePullConsumer}. */
-@SuppressWarnings("deprecation") // 4.9 does not have what replaces commitSync
+/** Implements {@link LiteConsumer} with {@link DefaultLitePullConsumer}. */
+@SuppressWarnings("deprecation") // Client 4.9 lacks the replacement for commitSync.
 final class DriverLiteConsumer implements LiteConsumer {
     private final DefaultLitePullConsumer consumer;
 
@@ -30,10 +30,10 @@ final class DriverLiteConsumer implements LiteConsumer {
             String group,
             String topic,
             String expression) {
-        DriverLiteConsumer made = new DriverLiteConsumer(nameServer, hook, group);
-        Calls.run(() -> made.consumer.subscribe(topic, expression));
-        Calls.run(made.consumer::start);
-        return made;
+        DriverLiteConsumer driver = new DriverLiteConsumer(nameServer, hook, group);
+        Calls.run(() -> driver.consumer.subscribe(topic, expression));
+        Calls.run(driver.consumer::start);
+        return driver;
     }
 
     static DriverLiteConsumer assigned(
@@ -42,14 +42,14 @@ final class DriverLiteConsumer implements LiteConsumer {
             String group,
             List<QueueRef> queues,
             String expression) {
-        DriverLiteConsumer made = new DriverLiteConsumer(nameServer, hook, group);
+        DriverLiteConsumer driver = new DriverLiteConsumer(nameServer, hook, group);
         queues.stream()
                 .map(QueueRef::topic)
                 .distinct()
-                .forEach(topic -> made.consumer.setSubExpressionForAssign(topic, expression));
-        Calls.run(made.consumer::start);
-        made.consumer.assign(queues.stream().map(Translation::queue).toList());
-        return made;
+                .forEach(topic -> driver.consumer.setSubExpressionForAssign(topic, expression));
+        Calls.run(driver.consumer::start);
+        driver.consumer.assign(queues.stream().map(Translation::queue).toList());
+        return driver;
     }
 
     @Override

@@ -18,8 +18,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** {@link Producer} on {@link DefaultMQProducer}. */
-@SuppressWarnings("deprecation") // there is no other way to what a producer asks for
+/** Implements {@link Producer} with {@link DefaultMQProducer}. */
+@SuppressWarnings("deprecation") // Only deprecated methods expose the admin timeout.
 final class DriverProducer implements Producer {
     private final DefaultMQProducer producer;
 
@@ -33,7 +33,7 @@ final class DriverProducer implements Producer {
         producer.setMaxMessageSize(options.bytesMax());
         producer.setCompressMsgBodyOverHowmuch(options.compressOver());
         Calls.run(producer::start);
-        DriverClient.askPatiently(producer.getDefaultMQProducerImpl().getMqClientFactory());
+        DriverClient.extendAdminTimeout(producer.getDefaultMQProducerImpl().getMqClientFactory());
     }
 
     @Override
@@ -75,9 +75,9 @@ final class DriverProducer implements Producer {
 
     @Override
     public CompletableFuture<Sent> sendAsync(Outgoing message) {
-        CompletableFuture<Sent> answer = new CompletableFuture<>();
-        Calls.run(() -> producer.send(Translation.message(message), completing(answer)));
-        return answer;
+        CompletableFuture<Sent> future = new CompletableFuture<>();
+        Calls.run(() -> producer.send(Translation.message(message), completing(future)));
+        return future;
     }
 
     @Override
@@ -118,16 +118,16 @@ final class DriverProducer implements Producer {
         return messages.stream().map(Translation::message).toList();
     }
 
-    private static SendCallback completing(CompletableFuture<Sent> answer) {
+    private static SendCallback completing(CompletableFuture<Sent> future) {
         return new SendCallback() {
             @Override
             public void onSuccess(SendResult result) {
-                answer.complete(Translation.sent(result));
+                future.complete(Translation.sent(result));
             }
 
             @Override
             public void onException(Throwable cause) {
-                answer.completeExceptionally(Calls.failure(cause));
+                future.completeExceptionally(Calls.failure(cause));
             }
         };
     }

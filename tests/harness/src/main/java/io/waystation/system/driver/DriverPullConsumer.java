@@ -10,14 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** {@link PullConsumer} on {@link DefaultMQPullConsumer}. */
-@SuppressWarnings("deprecation") // the old pull consumer is what this is about
+/** Implements {@link PullConsumer} with {@link DefaultMQPullConsumer}. */
+@SuppressWarnings("deprecation") // This class exists to test the deprecated pull consumer.
 final class DriverPullConsumer implements PullConsumer {
-    /** So long the client lets the server hold a pull. */
-    private static final int HELD_MS_MAX = 20_000;
+    /** The long-polling timeout that the client sends to the server. */
+    private static final int LONG_POLL_TIMEOUT_MS = 20_000;
 
-    /** The client's word for an offset that it has had no answer about, for which it waits 5 s. */
-    private static final int NOT_ASKED = -2;
+    /**
+     * The value that the client returns if an offset query fails, for example after its 5 s
+     * timeout.
+     */
+    private static final int QUERY_FAILED = -2;
 
     private final DefaultMQPullConsumer consumer;
 
@@ -25,9 +28,10 @@ final class DriverPullConsumer implements PullConsumer {
         consumer = new DefaultMQPullConsumer(group, hook);
         DriverClient.configure(consumer, nameServer);
         consumer.setConsumerPullTimeoutMillis(DriverClient.TIMEOUT_MS);
-        consumer.setConsumerTimeoutMillisWhenSuspend(HELD_MS_MAX + DriverClient.TIMEOUT_MS);
+        consumer.setConsumerTimeoutMillisWhenSuspend(
+                LONG_POLL_TIMEOUT_MS + DriverClient.TIMEOUT_MS);
         Calls.run(consumer::start);
-        DriverClient.askPatiently(
+        DriverClient.extendAdminTimeout(
                 consumer.getDefaultMQPullConsumerImpl().getRebalanceImpl().getmQClientFactory());
     }
 
@@ -81,8 +85,8 @@ final class DriverPullConsumer implements PullConsumer {
 
     @Override
     public long committed(QueueRef queue) {
-        long offset = NOT_ASKED;
-        for (int i = 0; i < Calls.TRIES_MAX && offset == NOT_ASKED; i++) {
+        long offset = QUERY_FAILED;
+        for (int i = 0; i < Calls.ATTEMPTS_MAX && offset == QUERY_FAILED; i++) {
             offset = Calls.get(() -> consumer.fetchConsumeOffset(Translation.queue(queue), true));
         }
         return offset;

@@ -24,16 +24,24 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** {@link PushConsumer} on {@link DefaultMQPushConsumer}, consuming one by one. */
-@SuppressWarnings("deprecation") // there is no other way to a member's queues
+/**
+ * Implements {@link PushConsumer} with {@link DefaultMQPushConsumer}, consuming one message at a
+ * time.
+ */
+@SuppressWarnings("deprecation") // Only deprecated methods expose the assigned queues.
 final class DriverPushConsumer implements PushConsumer {
-    /** Otherwise what it has just consumed is not always committed when it is closed. */
-    private static final long END_MS_MAX = 10_000;
+    /**
+     * The time that shutdown waits for running listeners. Without the wait, the offsets of the last
+     * consumed messages may not be committed.
+     */
+    private static final long SHUTDOWN_TIMEOUT_MS = 10_000;
 
     private final DefaultMQPushConsumer consumer;
 
     /**
-     * @param invisibleMs of POP; 0 without
+     * Creates and starts the consumer.
+     *
+     * @param invisibleMs the invisible time for POP, or 0 to consume by pull
      */
     DriverPushConsumer(
             String nameServer,
@@ -57,7 +65,7 @@ final class DriverPushConsumer implements PushConsumer {
             set("setClientRebalance", boolean.class, false);
             set("setPopInvisibleTime", long.class, invisibleMs);
         } else {
-            consumer.setAwaitTerminationMillisWhenShutdown(END_MS_MAX);
+            consumer.setAwaitTerminationMillisWhenShutdown(SHUTDOWN_TIMEOUT_MS);
         }
         consumer.setMaxReconsumeTimes(options.style().retriesMax());
         if (options.style().isOrderly()) {
@@ -133,13 +141,16 @@ final class DriverPushConsumer implements PushConsumer {
         }
     }
 
-    /** A setting that 4.x does not have. */
+    /** Invokes a setter by reflection, because it does not exist in 4.x. */
     private void set(String setter, Class<?> type, Object value) {
         Calls.run(
                 () -> DefaultMQPushConsumer.class.getMethod(setter, type).invoke(consumer, value));
     }
 
-    /** The enumeration's package differs between the versions. */
+    /**
+     * Sets the message model by reflection, because the enum's package differs between client
+     * versions.
+     */
     private void setModel(String name) {
         Method setter =
                 Arrays.stream(DefaultMQPushConsumer.class.getMethods())

@@ -17,10 +17,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Answers requests, as a consumer with a producer for its answers. */
-@SuppressWarnings("deprecation") // there is no other way to commit
+/** A push consumer that replies to request messages through its own producer. */
+@SuppressWarnings("deprecation") // Only deprecated methods can force an offset commit.
 final class DriverReplier implements PushConsumer {
-    private final DefaultMQProducer answers;
+    private final DefaultMQProducer replyProducer;
     private final DefaultMQPushConsumer consumer;
 
     DriverReplier(
@@ -28,27 +28,27 @@ final class DriverReplier implements PushConsumer {
             @Nullable RPCHook hook,
             String group,
             String topic,
-            UnaryOperator<String> answer) {
-        answers = new DefaultMQProducer(group + "-answers", hook);
-        DriverClient.configure(answers, nameServer);
-        Calls.run(answers::start);
+            UnaryOperator<String> responder) {
+        replyProducer = new DefaultMQProducer(group + "-answers", hook);
+        DriverClient.configure(replyProducer, nameServer);
+        Calls.run(replyProducer::start);
         consumer = new DefaultMQPushConsumer(group, hook, new AllocateMessageQueueAveragely());
         DriverClient.configure(consumer, nameServer);
         consumer.setMessageListener(
                 (MessageListenerConcurrently)
                         (messages, context) -> {
-                            messages.forEach(request -> reply(request, answer));
+                            messages.forEach(request -> reply(request, responder));
                             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
                         });
         Calls.run(() -> consumer.subscribe(topic, "*"));
         Calls.run(consumer::start);
     }
 
-    private void reply(Message request, UnaryOperator<String> answer) {
-        String body = answer.apply(new String(request.getBody(), StandardCharsets.UTF_8));
+    private void reply(Message request, UnaryOperator<String> responder) {
+        String body = responder.apply(new String(request.getBody(), StandardCharsets.UTF_8));
         Calls.run(
                 () ->
-                        answers.send(
+                        replyProducer.send(
                                 MessageUtil.createReplyMessage(
                                         request, body.getBytes(StandardCharsets.UTF_8)),
                                 DriverClient.TIMEOUT_MS));
@@ -72,6 +72,6 @@ final class DriverReplier implements PushConsumer {
     @Override
     public void close() {
         consumer.shutdown();
-        answers.shutdown();
+        replyProducer.shutdown();
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Function;
 
-/** {@link TransactionProducer} on {@link TransactionMQProducer}. */
+/** Implements {@link TransactionProducer} with {@link TransactionMQProducer}. */
 final class DriverTransactionProducer implements TransactionProducer {
     private final TransactionMQProducer producer;
 

@@ -9,15 +9,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Wakes the thread that a client of 5.x waits for when it is shut down: by itself it looks only
- * every 3 s whether it is to end, and the tests and their tools shut down hundreds of clients.
+ * Speeds up the shutdown of 5.x clients by interrupting their Netty event thread. Shutdown waits
+ * for that thread, which checks its stop flag only every 3 s, and the tests shut down hundreds of
+ * clients.
  */
 final class EventThreads {
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private EventThreads() {}
 
-    /** From now on, for all clients of this class loader. */
+    /**
+     * Starts a daemon thread that interrupts the event thread of any stopping client in this class
+     * loader.
+     */
     static void wakeAtShutdown() {
         Thread.ofPlatform()
                 .daemon()

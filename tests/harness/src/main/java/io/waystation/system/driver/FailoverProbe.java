@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A producer and a push consumer with default settings, as a process. Arguments: name servers and
- * topic. Prints {@code sent|received NUMBER EPOCH_MS} per message, and ends after 20,000 sends.
+ * A process that runs a producer and a push consumer with default settings. Its arguments are the
+ * name servers and the topic. It prints {@code sent|received NUMBER EPOCH_MS} for each message and
+ * exits after 20,000 sends.
  */
 public final class FailoverProbe {
     private static final int SENDS = 20_000;
@@ -28,7 +29,8 @@ public final class FailoverProbe {
         DefaultMQPushConsumer consumer = startConsumer(arguments[0], topic);
         DefaultMQProducer producer = new DefaultMQProducer(topic + "-producers");
         producer.setNamesrvAddr(arguments[0]);
-        // Otherwise the producer's traffic would reveal a dead connection to the consumer.
+        // Uses separate connections, so that the producer's traffic cannot reveal a dead connection
+        // to the consumer.
         producer.setInstanceName("producer");
         producer.start();
         for (int i = 0; i < SENDS; i++) {

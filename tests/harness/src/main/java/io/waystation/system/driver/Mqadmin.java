@@ -14,21 +14,32 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The {@code mqadmin} of a client version, as its script starts it, but in this JVM. */
+/**
+ * Runs a client version's {@code mqadmin} tool in this JVM, with the setup that its start script
+ * provides.
+ */
 final class Mqadmin {
-    /** Where the tools look for a name server, and leave the one of the last command. */
+    /**
+     * The system property from which the tools read the name server address. Each command also
+     * overwrites it.
+     */
     private static final String NAME_SERVER = "rocketmq.namesrv.addr";
 
-    /** Where the tools of 4.x look for a logging configuration. */
+    /**
+     * The system property for the home directory, in which the 4.x tools find their logging
+     * configuration.
+     */
     private static final String HOME = "rocketmq.home.dir";
 
     private Mqadmin() {}
 
     /**
-     * Standard output and error belong to the command while it runs.
+     * Runs a command and returns its output. Standard output and error are redirected for the whole
+     * JVM while it runs.
      *
-     * @param hook signs requests; 4.9.8 has its own, by the keys alone
-     * @param keys file of the client user; empty: none
+     * @param hook signs requests; version 4.9.8 instead creates its own hook from the credentials
+     *     file
+     * @param keys the path of the client user's credentials file, or empty for none
      */
     static String run(String nameServer, @Nullable RPCHook hook, String keys, String... command) {
         System.setProperty(HOME, home(keys).toString());
@@ -49,7 +60,7 @@ final class Mqadmin {
         return printed.toString(StandardCharsets.UTF_8);
     }
 
-    /** The tools find the keys there by themselves. */
+    /** Prepares the tools' home directory, from which they load the credentials automatically. */
     private static Path home(String keys) {
         Path home = Path.of(System.getProperty("user.home"), "tools");
         Path logging = home.resolve("conf/logback_tools.xml");

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Our records from the clients' classes and back. */
+/** Converts between the harness's records and the RocketMQ client's classes. */
 final class Translation {
     private Translation() {}
 

@@ -1,6 +1,6 @@
 /**
- * The client interfaces on top of the Apache RocketMQ classes; compiled once, loaded once per
- * client version.
+ * Implements the harness's client interfaces with the Apache RocketMQ classes. The package is
+ * compiled once and loaded once per client version.
  */
 @NullMarked
 package io.waystation.system.driver;

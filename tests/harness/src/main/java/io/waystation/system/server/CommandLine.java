@@ -17,12 +17,14 @@ import java.util.stream.Stream;
 /** Runs the installed {@code waystation} command. */
 public final class CommandLine {
 
-    private static final List<String> OWN_NETWORK = List.of("unshare", "--map-root-user", "--net");
+    private static final List<String> NEW_NETWORK_NAMESPACE =
+            List.of("unshare", "--map-root-user", "--net");
 
     private CommandLine() {}
 
     /**
-     * The installed command, loaded once; a class loader of its own keeps its classes from ours.
+     * Lazily loads the installed command once, in a separate class loader that isolates it from the
+     * test classes.
      */
     private static final class Installed {
         static final Method EXECUTE = load();
@@ -45,34 +47,36 @@ public final class CommandLine {
         }
     }
 
-    /** What a command printed, and its exit code. */
+    /** The exit code and output of a command. */
     public record Outcome(int code, String out, String err) {}
 
-    /** Runs it to its end, with a text as its input. */
+    /**
+     * Runs the command in a new process with the given standard input, and waits for it to exit.
+     */
     public static Outcome run(String input, String... arguments)
             throws IOException, InterruptedException {
         return run(Map.of(), input, arguments);
     }
 
-    /** The same with more variables in its environment. */
+    /** Runs the command in a new process with additional environment variables. */
     public static Outcome run(Map<String, String> environment, String input, String... arguments)
             throws IOException, InterruptedException {
         return run(List.of(), environment, input, arguments);
     }
 
     /**
-     * Whether this machine has {@code ip} and lets us have {@linkplain #runApart a network of our
-     * own}.
+     * Returns whether this machine has {@code ip} and permits {@linkplain #runApart a new network
+     * namespace}.
      */
     public static boolean canRunApart() throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(OWN_NETWORK);
+        List<String> command = new ArrayList<>(NEW_NETWORK_NAMESPACE);
         command.addAll(List.of("ip", "link"));
         return new ProcessBuilder(command).start().waitFor() == 0;
     }
 
-    /** Runs it in a network namespace of its own, where it is root. */
+    /** Runs the command as root of a new user and network namespace. */
     public static Outcome runApart(String... arguments) throws IOException, InterruptedException {
-        return run(OWN_NETWORK, Map.of(), "", arguments);
+        return run(NEW_NETWORK_NAMESPACE, Map.of(), "", arguments);
     }
 
     private static Outcome run(
@@ -95,8 +99,8 @@ public final class CommandLine {
     }
 
     /**
-     * Runs it in this JVM, for tests that give many commands: a process takes most of a second for
-     * each. Not for commands that read an input.
+     * Runs the command in this JVM, which saves almost a second of process startup per command.
+     * Commands that read standard input are not supported.
      */
     public static Outcome runHere(String... arguments) {
         StringWriter out = new StringWriter();
@@ -112,7 +116,7 @@ public final class CommandLine {
         }
     }
 
-    /** The same for the node with this home. */
+    /** Runs the command in this JVM against the node with the given home directory. */
     public static Outcome tell(Path home, String... command) {
         List<String> all = new ArrayList<>(List.of(command));
         all.addAll(List.of("--home", home.toString()));

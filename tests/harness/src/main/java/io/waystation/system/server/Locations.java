@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Where things are in the source tree, found from where this class was loaded. */
+/** Locates directories in the source tree, relative to this class's code source. */
 public final class Locations {
     private Locations() {}
 
-    /** Folder or jar of this module's classes. */
+    /** Returns the directory or jar that contains this module's classes. */
     public static Path ownClasses() {
         try {
             return Path.of(
@@ -24,7 +24,7 @@ public final class Locations {
         }
     }
 
-    /** Top of the source tree. */
+    /** Returns the root of the source tree. */
     public static Path root() {
         for (Path at = ownClasses(); at != null; at = parent(at)) {
             if (Files.exists(at.resolve("tests/system/pom.xml"))) {
@@ -34,24 +34,27 @@ public final class Locations {
         throw new IllegalStateException("not inside the source tree: " + ownClasses());
     }
 
-    /** Folder for what server processes write; emptied by {@code mvn clean}. */
+    /** Returns the parent directory of the servers' data. {@code mvn clean} deletes it. */
     public static Path servers() {
         return root().resolve("tests/system/target/servers");
     }
 
-    /** The installed tree that the installer module leaves. */
+    /** Returns the installation directory that the installer module builds. */
     public static Path installation() {
         return root().resolve("installer/target/waystation");
     }
 
-    /** All jars of a published RocketMQ, as its own build file names them. */
+    /**
+     * Returns the jars of a published RocketMQ version, including the dependencies that its POM
+     * declares.
+     */
     public static List<Path> rocketMqJars(String version) {
-        Path folder = root().resolve("tests/system/rocketmq-" + version + "/target/lib");
-        try (Stream<Path> files = Files.list(folder)) {
+        Path directory = root().resolve("tests/system/rocketmq-" + version + "/target/lib");
+        try (Stream<Path> files = Files.list(directory)) {
             return files.sorted().toList();
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    folder + " is missing: build tests/system with its modules (mvn -am)", e);
+                    directory + " is missing: build tests/system with its modules (mvn -am)", e);
         }
     }
 

@@ -5,62 +5,68 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * A server for RocketMQ clients that runs in processes of its own: one name server and one broker
- * group. It keeps its data folder and its ports for life. Not thread-safe, but for {@link #kill()}
- * while other threads use its addresses.
+ * A server for RocketMQ clients, with one name server and one broker group, that runs in separate
+ * processes. Its data directory and ports stay the same across restarts. Not thread-safe, except
+ * that {@link #kill()} may be called while other threads use its addresses.
  */
 public interface MessageServer extends AutoCloseable {
 
-    /** Starts it and returns when it serves; also after {@link #kill()} and {@link #stop()}. */
+    /**
+     * Starts the server and waits until it is ready. May be called again after {@link #kill()} or
+     * {@link #stop()}.
+     */
     void start();
 
-    /** SIGKILL; returns when the processes are gone. */
+    /** Sends SIGKILL and waits for the processes to exit. */
     void kill();
 
-    /** SIGTERM; returns when the processes have ended by themselves. */
+    /** Sends SIGTERM and waits for the processes to shut down gracefully. */
     void stop();
 
-    /** SIGSTOP: the processes keep their sockets and do nothing. */
+    /** Suspends the processes with SIGSTOP. Their sockets stay open. */
     void pause();
 
-    /** SIGCONT. */
+    /** Resumes the suspended processes with SIGCONT. */
     void resume();
 
-    /** Returns when {@link #kill()} would leave consumer offsets as they are now. */
+    /**
+     * Waits until the current consumer offsets are persisted, so that they survive {@link #kill()}.
+     */
     void settle();
 
     /**
-     * Lets all messages expire but those in the newest file, until the caller has seen enough.
+     * Expires all messages except those in the newest file, until the condition is true. Then
+     * restores the retention time.
      *
-     * @throws UnsupportedOperationException when there is no such setting
+     * @throws UnsupportedOperationException if the server has no such setting
      */
-    void expire(BooleanSupplier enough);
+    void expire(BooleanSupplier isDone);
 
-    /** Name server, {@code host:port}. */
+    /** Returns the name server's address as {@code host:port}. */
     String nameServer();
 
-    /** The broker group's name. */
+    /** Returns the broker group's name. */
     String brokerName();
 
-    /** The master's address, {@code host:port}. */
+    /** Returns the master's address as {@code host:port}. */
     String brokerAddress();
 
-    /** Processes that make up the server; those that serve last. */
+    /** Returns the ids of the server's processes. The broker's process is last. */
     List<Long> pids();
 
-    /** Where it keeps its data. */
+    /** Returns the server's data directory. */
     Path folder();
 
-    /** The last lines that it has written. */
+    /** Returns the last lines of the server's output. */
     String logTail();
 
-    /** Starts again on the same data and ports after a SIGKILL. */
+    /** Kills the server with SIGKILL and restarts it with the same data and ports. */
     default void killAndRestart() {
         kill();
         start();
     }
 
-    /** Ends the processes at once. */
+    /** Kills the processes immediately. */
     @Override
     void close();
 }

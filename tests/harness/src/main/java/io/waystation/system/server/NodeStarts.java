@@ -18,12 +18,14 @@ final class NodeStarts {
 
     private static final String START = " - Starting Waystation ";
 
-    /** Of a home below a test's directory. */
+    /** The maximum depth of a node's home directory below a test's directory. */
     private static final int DEPTH_MAX = 3;
 
     private final Map<Path, Long> counted = new HashMap<>();
 
-    /** Returns the starts below these directories that no earlier call has counted. */
+    /**
+     * Returns the number of node starts below these directories that no earlier call has counted.
+     */
     long countNew(Collection<Path> directories) throws IOException {
         long starts = 0;
         for (Path directory : directories) {

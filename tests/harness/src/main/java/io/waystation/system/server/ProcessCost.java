@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What the kernel says of a server's processes. */
+/** Reads the CPU time, memory use and open files of a server's processes from {@code /proc}. */
 public final class ProcessCost {
     /** USER_HZ is 100 on every Linux that Java runs on. */
     private static final double TICKS_PER_SECOND = 100;
@@ -24,12 +24,14 @@ public final class ProcessCost {
         this.pids = pids;
     }
 
-    /** Processor time of all processes so far, user and system. */
+    /** Returns the total user and system CPU time of all the processes. */
     public double cpuSeconds() {
         return pids.get().stream().mapToDouble(ProcessCost::cpuSeconds).sum();
     }
 
-    /** Processor time over a stretch from now, in percent of one core; blocks for that long. */
+    /**
+     * Blocks for the given duration and returns the CPU use during it, as a percentage of one core.
+     */
     public double corePercent(Duration length) {
         double before = cpuSeconds();
         long startNs = System.nanoTime();
@@ -48,7 +50,7 @@ public final class ProcessCost {
         return memoryMiB("VmRSS:");
     }
 
-    /** Files, sockets and the like that the processes hold open. */
+    /** Returns the number of open file descriptors, including sockets. */
     public long openFiles() {
         return pids.get().stream().mapToLong(ProcessCost::openFiles).sum();
     }
@@ -71,7 +73,7 @@ public final class ProcessCost {
 
     private static double cpuSeconds(long pid) {
         String stat = lines(Path.of("/proc", Long.toString(pid), "stat")).getFirst();
-        // The fields after the command's name, which may itself contain spaces.
+        // Skips the command name before splitting, because the name may contain spaces.
         List<String> fields = List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1));
         return (Double.parseDouble(fields.get(USER_TIME))
                         + Double.parseDouble(fields.get(SYSTEM_TIME)))

@@ -33,12 +33,15 @@ import java.util.stream.IntStream;
 final class RocketMqServer implements MessageServer {
     private static final String HOST = "127.0.0.1";
 
-    /** Against hanging alone: one that has ended instead is seen at once. */
-    private static final Duration START_LIMIT = Duration.ofMinutes(10);
+    /**
+     * The startup timeout. It only guards against a hang, because a process exit is detected
+     * immediately.
+     */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
-    private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
 
-    /** What the published start scripts give the JVM, memory apart. */
+    /** The JVM flags of RocketMQ's start scripts, except for the memory settings. */
     private static final List<String> JVM_FLAGS =
             List.of(
                     "-server",
@@ -60,20 +63,23 @@ final class RocketMqServer implements MessageServer {
                     .collect(Collectors.joining(";"));
 
     private static final int UPDATE_BROKER_CONFIG = 25;
-    private static final int HOURS_KEPT = 72;
+    private static final int RETENTION_HOURS = 72;
 
-    private final Path folder;
+    private final Path directory;
     private final ServerSettings settings;
     private final int nameServerPort = FreePorts.row(5);
 
-    /** The broker listens on this port, on the one two below and, for replicas, on the next. */
+    /**
+     * The broker's main port. The broker also listens on this port minus 2, and on this port plus 1
+     * for replication.
+     */
     private final int brokerPort = nameServerPort + 3;
 
     private @Nullable ServerProcess nameServer;
     private @Nullable ServerProcess broker;
 
-    RocketMqServer(Path folder, ServerSettings settings) {
-        this.folder = folder;
+    RocketMqServer(Path directory, ServerSettings settings) {
+        this.directory = directory;
         this.settings = settings;
     }
 
@@ -88,10 +94,12 @@ final class RocketMqServer implements MessageServer {
                         "broker",
                         "org.apache.rocketmq.broker.BrokerStartup",
                         "The broker\\[.*boot success");
-        broker.awaitReady(START_LIMIT);
+        broker.awaitReady(START_TIMEOUT);
     }
 
-    /** Where the settings name another one, the broker joins that. */
+    /**
+     * Starts the name server. This step is skipped if the settings specify an external name server.
+     */
     private void startNameServer() {
         write("namesrv.conf", nameServerConfiguration());
         nameServer =
@@ -99,7 +107,7 @@ final class RocketMqServer implements MessageServer {
                         "namesrv",
                         "org.apache.rocketmq.namesrv.NamesrvStartup",
                         "The Name Server boot success");
-        nameServer.awaitReady(START_LIMIT);
+        nameServer.awaitReady(START_TIMEOUT);
     }
 
     @Override
@@ -122,23 +130,23 @@ final class RocketMqServer implements MessageServer {
         processes().forEach(process -> process.signal("CONT"));
     }
 
-    /** The broker writes offsets to a file at an interval: waits until it has done so again. */
+    /** Waits until the broker has rewritten the offset file, which it flushes periodically. */
     @Override
     public void settle() {
-        Path offsets = folder.resolve("store/config/consumerOffset.json");
+        Path offsets = directory.resolve("store/config/consumerOffset.json");
         FileTime before = modified(offsets);
         Awaitility.await()
-                .atMost(SETTLE_LIMIT)
+                .atMost(AWAIT_TIMEOUT)
                 .until(() -> modified(offsets).compareTo(before) > 0);
         FileTime once = modified(offsets);
-        Awaitility.await().atMost(SETTLE_LIMIT).until(() -> modified(offsets).compareTo(once) > 0);
+        Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> modified(offsets).compareTo(once) > 0);
     }
 
     @Override
-    public void expire(BooleanSupplier enough) {
-        keepFor(0);
-        Awaitility.await().atMost(SETTLE_LIMIT).ignoreExceptions().until(enough::getAsBoolean);
-        keepFor(HOURS_KEPT);
+    public void expire(BooleanSupplier isDone) {
+        setRetentionHours(0);
+        Awaitility.await().atMost(AWAIT_TIMEOUT).ignoreExceptions().until(isDone::getAsBoolean);
+        setRetentionHours(RETENTION_HOURS);
     }
 
     @Override
@@ -163,7 +171,7 @@ final class RocketMqServer implements MessageServer {
 
     @Override
     public Path folder() {
-        return folder;
+        return directory;
     }
 
     @Override
@@ -176,13 +184,13 @@ final class RocketMqServer implements MessageServer {
         kill();
     }
 
-    private void keepFor(int hours) {
+    private void setRetentionHours(int hours) {
         try (RawConnection connection = RawConnection.open(brokerAddress())) {
-            Answer answer =
+            Answer response =
                     connection.call(
                             UPDATE_BROKER_CONFIG, Map.of(), "fileReservedTime=" + hours + "\n");
-            if (answer.code() != 0) {
-                throw new IllegalStateException(answer.toString());
+            if (response.code() != 0) {
+                throw new IllegalStateException(response.toString());
             }
         }
     }
@@ -204,19 +212,19 @@ final class RocketMqServer implements MessageServer {
         command.addAll(memoryFlags(name));
         command.addAll(JVM_FLAGS);
         command.addAll(settings.jvmFlags());
-        command.add("-Duser.home=" + folder);
+        command.add("-Duser.home=" + directory);
         command.add("-cp");
         command.add(
                 Locations.rocketMqJars("5.5.0").stream()
                         .map(Path::toString)
                         .collect(Collectors.joining(File.pathSeparator)));
-        command.addAll(List.of(mainClass, "-c", folder.resolve(name + ".conf").toString()));
+        command.addAll(List.of(mainClass, "-c", directory.resolve(name + ".conf").toString()));
         return ServerProcess.start(
                 new Launch(
                         name,
                         command,
-                        Map.of("ROCKETMQ_HOME", folder.toString()),
-                        folder,
+                        Map.of("ROCKETMQ_HOME", directory.toString()),
+                        directory,
                         Pattern.compile(ready)));
     }
 
@@ -233,8 +241,8 @@ final class RocketMqServer implements MessageServer {
         return List.of(
                 "listenPort=" + nameServerPort,
                 "bindAddress=" + HOST,
-                "kvConfigPath=" + folder.resolve("kvConfig.json"),
-                "configStorePath=" + folder.resolve("namesrv.properties"));
+                "kvConfigPath=" + directory.resolve("kvConfig.json"),
+                "configStorePath=" + directory.resolve("namesrv.properties"));
     }
 
     private List<String> brokerConfiguration() {
@@ -251,8 +259,8 @@ final class RocketMqServer implements MessageServer {
                                 "bindAddress=" + HOST,
                                 "listenPort=" + brokerPort,
                                 "haListenPort=" + (brokerPort + 1),
-                                "storePathRootDir=" + folder.resolve("store"),
-                                "storePathCommitLog=" + folder.resolve("store/commitlog"),
+                                "storePathRootDir=" + directory.resolve("store"),
+                                "storePathCommitLog=" + directory.resolve("store/commitlog"),
                                 "autoCreateTopicEnable=" + settings.autoCreateTopic(),
                                 "flushDiskType="
                                         + (settings.flush() == Flush.SYNC
@@ -261,7 +269,7 @@ final class RocketMqServer implements MessageServer {
         if (!settings.shipped()) {
             lines.add("mappedFileSizeCommitLog=" + (settings.smallFiles() ? 1 << 20 : 64 << 20));
             lines.add("flushConsumerOffsetInterval=200");
-            // A slow test machine is not overload.
+            // Prevents the broker from rejecting sends as overloaded on a slow test machine.
             lines.add("waitTimeMillsInSendQueue=3000");
         }
         if (settings.smallFiles()) {
@@ -274,8 +282,8 @@ final class RocketMqServer implements MessageServer {
 
     private void write(String name, List<String> lines) {
         try {
-            Files.createDirectories(folder.resolve("conf"));
-            Files.write(folder.resolve(name), lines);
+            Files.createDirectories(directory.resolve("conf"));
+            Files.write(directory.resolve(name), lines);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -10,10 +10,12 @@ import java.util.Locale;
 public enum ServerKind {
     /** The node under test, from the installed tree. */
     WAYSTATION,
-    /** Apache RocketMQ 5.5.0: what it does is right by definition. */
+    /** Apache RocketMQ 5.5.0, the reference implementation for compatibility tests. */
     ROCKETMQ;
 
-    /** The kind that {@code -Dserver=waystation|rocketmq} names; Waystation by default. */
+    /**
+     * Returns the kind selected by {@code -Dserver=waystation|rocketmq}. The default is Waystation.
+     */
     public static ServerKind chosen() {
         String name = System.getProperty("server", "waystation");
         for (ServerKind kind : values()) {
@@ -25,16 +27,16 @@ public enum ServerKind {
                 "-Dserver=" + name + ": neither waystation nor rocketmq");
     }
 
-    /** A server with an empty data folder, not started. */
+    /** Creates a server with an empty data directory, without starting it. */
     public MessageServer create(ServerSettings settings) {
         return create(settings, emptyFolder());
     }
 
-    /** A server with this data folder, not started. */
-    public MessageServer create(ServerSettings settings, Path folder) {
+    /** Creates a server with the given data directory, without starting it. */
+    public MessageServer create(ServerSettings settings, Path directory) {
         return switch (this) {
-            case WAYSTATION -> new WaystationServer(folder, settings);
-            case ROCKETMQ -> new RocketMqServer(folder, settings);
+            case WAYSTATION -> new WaystationServer(directory, settings);
+            case ROCKETMQ -> new RocketMqServer(directory, settings);
         };
     }
 

@@ -22,13 +22,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One operating-system process, with those it has started. Its output goes to a file and is watched
- * for the line that says it is ready. Whatever still runs when this JVM exits is killed.
+ * A server's operating-system process and its descendants. The output is written to a log file and
+ * scanned for the ready message. Processes that are still running when this JVM exits are killed.
  */
 final class ServerProcess {
     private static final Set<ServerProcess> RUNNING = ConcurrentHashMap.newKeySet();
     private static final int TAIL_LINES = 60;
-    private static final Duration STOP_LIMIT = Duration.ofMinutes(3);
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
 
     static {
         Runtime.getRuntime()
@@ -46,24 +46,24 @@ final class ServerProcess {
         this.process = process;
     }
 
-    /** What to run. */
+    /** The command, environment, working directory and ready message of a process. */
     record Launch(
             String name,
             List<String> command,
             Map<String, String> environment,
-            Path folder,
+            Path directory,
             Pattern ready) {}
 
     /**
      * Starts a process.
      *
-     * @throws UncheckedIOException when there is no such program
+     * @throws UncheckedIOException if the program cannot be started
      */
     static ServerProcess start(Launch launch) {
-        Path log = launch.folder().resolve(launch.name() + ".log");
+        Path log = launch.directory().resolve(launch.name() + ".log");
         ProcessBuilder builder =
                 new ProcessBuilder(launch.command())
-                        .directory(launch.folder().toFile())
+                        .directory(launch.directory().toFile())
                         .redirectErrorStream(true);
         builder.environment().putAll(launch.environment());
         try {
@@ -79,14 +79,14 @@ final class ServerProcess {
         }
     }
 
-    /** Waits for the line that says it is ready; on failure the process is killed. */
-    Matcher awaitReady(Duration limit) {
+    /** Waits for the ready message in the output. Kills the process if the wait fails. */
+    Matcher awaitReady(Duration timeout) {
         try {
-            return ready.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return ready.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             kill();
             throw new IllegalStateException(
-                    name + " did not get ready within " + limit + "\n" + tail(), e);
+                    name + " did not get ready within " + timeout + "\n" + tail(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             kill();
@@ -94,20 +94,20 @@ final class ServerProcess {
         }
     }
 
-    /** SIGKILL for it and what it has started; returns when all are gone. */
+    /** Sends SIGKILL to the process and its descendants, and waits for all of them to exit. */
     void kill() {
         List<ProcessHandle> all = handles();
         all.forEach(ProcessHandle::destroyForcibly);
         awaitExit(all);
     }
 
-    /** SIGTERM; returns the exit code when it has ended. */
+    /** Sends SIGTERM, waits for the process to exit, and returns its exit code. */
     int stop() {
         List<ProcessHandle> all = handles();
         process.destroy();
         awaitExit(all);
         try {
-            // Its handle can tell of the end before the process has its exit code.
+            // The handle may report the exit before the exit code is available.
             return process.waitFor();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -115,7 +115,7 @@ final class ServerProcess {
         }
     }
 
-    /** Sends a signal by name to it and what it has started. */
+    /** Sends the named signal to the process and its descendants. */
     void signal(String signal) {
         for (ProcessHandle handle : handles()) {
             try {
@@ -136,7 +136,7 @@ final class ServerProcess {
         return process.isAlive();
     }
 
-    /** The process, then what it has started. */
+    /** Returns the id of the process, followed by those of its descendants. */
     List<Long> pids() {
         return handles().stream().map(ProcessHandle::pid).toList();
     }
@@ -168,7 +168,7 @@ final class ServerProcess {
     private void awaitExit(List<ProcessHandle> all) {
         try {
             for (ProcessHandle handle : all) {
-                handle.onExit().get(STOP_LIMIT.toSeconds(), TimeUnit.SECONDS);
+                handle.onExit().get(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
             RUNNING.remove(this);
         } catch (ExecutionException | TimeoutException e) {

@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What differs between servers of a run.
+ * The configuration of a test server.
  *
- * @param autoCreateTopic whether the first send makes a topic
- * @param flush when a message counts as stored
- * @param shipped the server's own memory and flush settings as they are shipped, for measuring;
- *     otherwise small ones, so that several servers fit on a machine
- * @param smallFiles whether messages are kept in files so small that some can expire in a test
- * @param extra further settings, in the server's own form
- * @param jvmFlags further flags of the node's JVM; they win over the shipped ones
- * @param commandPrefix what the node's command line begins with, to run it in other surroundings
+ * @param autoCreateTopic whether the first send to a topic creates it
+ * @param flush the flush mode
+ * @param shipped true for the product's default memory and flush settings, as benchmarks need;
+ *     false for reduced settings that let several servers share a machine
+ * @param smallFiles whether to use store files small enough for messages to expire during a test
+ * @param extra additional settings in the server's native format
+ * @param jvmFlags additional JVM flags, which override the default ones
+ * @param commandPrefix a wrapper command that starts the node, for example in another namespace
  */
 public record ServerSettings(
         boolean autoCreateTopic,
@@ -24,13 +24,13 @@ public record ServerSettings(
         List<String> jvmFlags,
         List<String> commandPrefix) {
 
-    /** Whether an acknowledged message is forced to the device. */
+    /** The flush mode, which determines whether a message is fsynced before it is acknowledged. */
     public enum Flush {
         SYNC,
         ASYNC
     }
 
-    /** As the tests use it. */
+    /** Returns the default settings for tests. */
     public static ServerSettings defaults() {
         return new ServerSettings(true, Flush.SYNC, false, false, List.of(), List.of(), List.of());
     }
@@ -55,7 +55,7 @@ public record ServerSettings(
                 autoCreateTopic, flush, shipped, smallFiles, newExtra, jvmFlags, commandPrefix);
     }
 
-    /** Leaves out the console and its HTTP API, which shortens each start. */
+    /** Returns a copy without the console and its HTTP API, which shortens startup. */
     public ServerSettings withoutConsole() {
         return ServerKind.chosen() == ServerKind.WAYSTATION
                 ? with(

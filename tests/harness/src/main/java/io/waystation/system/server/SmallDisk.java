@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A file system of a few MiB over a folder, in a mount namespace of its own, so that nothing else
- * of the machine sees it and nothing of it outlives this JVM. Needs user namespaces, or root. Not
+ * A tmpfs of a few MiB for disk-full tests. It is mounted in a private mount namespace, so other
+ * processes do not see it and it does not outlive this JVM. Requires user namespaces or root. Not
  * thread-safe.
  */
 public final class SmallDisk implements AutoCloseable {
@@ -22,22 +22,22 @@ public final class SmallDisk implements AutoCloseable {
     private static final int SMALLEST_CHUNK_BYTES = 4096;
     private static final String READY = "mounted";
 
-    private final Path folder;
+    private final Path directory;
     private final Process holder;
 
-    private SmallDisk(Path folder, Process holder) {
-        this.folder = folder;
+    private SmallDisk(Path directory, Process holder) {
+        this.directory = directory;
         this.holder = holder;
     }
 
     /**
-     * Mounts a disk over a folder.
+     * Mounts a file system of the given size on a directory.
      *
-     * @return none when this machine does not let us
+     * @return the disk, or empty if this machine does not permit the mount
      */
-    public static Optional<SmallDisk> over(Path folder, int mib) {
+    public static Optional<SmallDisk> over(Path directory, int mib) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Process holder =
                     new ProcessBuilder(
                                     "unshare",
@@ -46,13 +46,14 @@ public final class SmallDisk implements AutoCloseable {
                                     "sh",
                                     "-c",
                                     "mount -t tmpfs -o size=%dm tmpfs '%s' && echo %s && exec cat"
-                                            .formatted(mib, folder, READY))
+                                            .formatted(mib, directory, READY))
                             .redirectErrorStream(true)
                             .start();
-            // The shell waits for the end of its input: it ends when this JVM does, however.
+            // The holder process reads its input until EOF, so it exits however this JVM
+            // terminates.
             BufferedReader output = holder.inputReader();
             if (READY.equals(output.readLine())) {
-                return Optional.of(new SmallDisk(folder, holder));
+                return Optional.of(new SmallDisk(directory, holder));
             }
             holder.destroyForcibly();
             return Optional.empty();
@@ -61,7 +62,7 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** What a command line begins with so that the command sees the disk. */
+    /** Returns the command prefix that runs a command in the disk's mount namespace. */
     public List<String> commandPrefix() {
         return List.of(
                 "nsenter",
@@ -72,10 +73,12 @@ public final class SmallDisk implements AutoCloseable {
                 Long.toString(holder.pid()));
     }
 
-    /** A file of the disk, as processes outside see it. */
+    /**
+     * Returns the path through which processes outside the namespace can access a file on the disk.
+     */
     public Path file(String name) {
         return Path.of("/proc", Long.toString(holder.pid()), "root")
-                .resolve(Path.of("/").relativize(folder.resolve(name)));
+                .resolve(Path.of("/").relativize(directory.resolve(name)));
     }
 
     public long bytesFree() {
@@ -86,7 +89,7 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** Writes a file of another program that leaves only so much free. */
+    /** Appends to a filler file until only {@code bytesLeft} bytes are free. */
     public void fill(String name, long bytesLeft) {
         try (SeekableByteChannel out =
                 Files.newByteChannel(
@@ -115,7 +118,7 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** Removes a file again if it is there. */
+    /** Deletes a file from the disk if it exists. */
     public void remove(String name) {
         try {
             Files.deleteIfExists(file(name));

@@ -15,9 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Deletes the node directories of a test class that has passed; those of a failed one stay, with
- * their logs. Prints the node starts of each class for {@code tests/times}. JUnit loads it as a
- * service. It relies on classes running one at a time. Thread-safe.
+ * A JUnit extension that deletes the node directories of a test class that has passed, and keeps
+ * those of a failed class for their logs. It also prints each class's number of node starts for
+ * {@code tests/times}. JUnit loads it as a service. Test classes must run one at a time.
+ * Thread-safe.
  */
 public final class TestData implements TestWatcher, AfterAllCallback {
     private static final Set<Path> DIRECTORIES = ConcurrentHashMap.newKeySet();
@@ -32,7 +33,7 @@ public final class TestData implements TestWatcher, AfterAllCallback {
         return directory;
     }
 
-    /** Keeps a directory that later test classes use too. */
+    /** Excludes a directory from deletion because later test classes share it. */
     public static void keep(Path directory) {
         DIRECTORIES.remove(directory);
         SHARED.add(directory);
@@ -49,16 +50,16 @@ public final class TestData implements TestWatcher, AfterAllCallback {
         if (context.getRequiredTestClass().isMemberClass()) {
             return;
         }
-        List<Path> ofClass = List.copyOf(DIRECTORIES);
+        List<Path> classDirectories = List.copyOf(DIRECTORIES);
         DIRECTORIES.clear();
         System.out.printf(
                 "Node starts in %s: %d%n",
                 context.getRequiredTestClass().getName(),
-                starts.countNew(ofClass) + starts.countNew(SHARED));
+                starts.countNew(classDirectories) + starts.countNew(SHARED));
         boolean isKept = hasFailure || Boolean.getBoolean("waystation.keepData");
         hasFailure = false;
         if (!isKept) {
-            for (Path directory : ofClass) {
+            for (Path directory : classDirectories) {
                 delete(directory);
             }
         }

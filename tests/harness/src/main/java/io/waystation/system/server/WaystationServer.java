@@ -17,37 +17,42 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The node under test, run from the installed tree on a home folder of its own. */
+/** The node under test, run from the installation directory with its own home directory. */
 final class WaystationServer implements MessageServer {
 
-    /** Against hanging alone: one that has ended instead is seen at once. */
-    private static final Duration START_LIMIT = Duration.ofMinutes(10);
+    /**
+     * The startup timeout. It only guards against a hang, because a process exit is detected
+     * immediately.
+     */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
-    private static final Duration EXPIRY_LIMIT = Duration.ofMinutes(2);
+    private static final Duration EXPIRY_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Pattern READY =
             Pattern.compile(
                     "^READY node=\\S+ nameserver=\\S+:\\d+ broker=(?<group>[^@\\s]+)@\\S+:\\d+");
 
-    /** Seconds, so that a slow disk does not make a clean stop fail. */
-    private static final String PATIENT_STOP = "-Dwaystation.stop.limit=150";
+    /**
+     * Extends the shutdown timeout (in seconds), so that a slow disk does not fail a graceful stop.
+     */
+    private static final String STOP_TIMEOUT_FLAG = "-Dwaystation.stop.limit=150";
 
-    /** Roles whose ports these tests do not use. */
-    private static final List<String> OTHER_PORTS =
+    /** The settings keys of the ports that these tests do not use. */
+    private static final List<String> UNUSED_PORT_KEYS =
             List.of("transport.port", "hazelcast.port", "console.port");
 
-    private final Path folder;
+    private final Path directory;
     private final ServerSettings settings;
     private @Nullable ServerProcess process;
     private final int nameServerPort = FreePorts.row(4);
 
-    /** Leaves room for the VIP port, two below. */
+    /** The broker port. The offset leaves room for the VIP port, which is this port minus 2. */
     private final int brokerPort = nameServerPort + 3;
 
     private String group = "";
 
-    WaystationServer(Path folder, ServerSettings settings) {
-        this.folder = folder;
+    WaystationServer(Path directory, ServerSettings settings) {
+        this.directory = directory;
         this.settings = settings;
     }
 
@@ -55,7 +60,7 @@ final class WaystationServer implements MessageServer {
     public void start() {
         ServerProcess started = ServerProcess.start(launch());
         process = started;
-        Matcher ready = started.awaitReady(START_LIMIT);
+        Matcher ready = started.awaitReady(START_TIMEOUT);
         group = ready.group("group");
     }
 
@@ -91,14 +96,14 @@ final class WaystationServer implements MessageServer {
         }
     }
 
-    /** Nothing to wait for: an offset that can be read is in the log. */
+    /** Returns immediately, because any offset that a client can read is already in the log. */
     @Override
     public void settle() {}
 
     /** Waits for the size limit of {@link ServerSettings#withSmallFiles()} to take effect. */
     @Override
-    public void expire(BooleanSupplier enough) {
-        Awaitility.await().atMost(EXPIRY_LIMIT).until(enough::getAsBoolean);
+    public void expire(BooleanSupplier isDone) {
+        Awaitility.await().atMost(EXPIRY_TIMEOUT).until(isDone::getAsBoolean);
     }
 
     @Override
@@ -123,7 +128,7 @@ final class WaystationServer implements MessageServer {
 
     @Override
     public Path folder() {
-        return folder;
+        return directory;
     }
 
     @Override
@@ -143,10 +148,10 @@ final class WaystationServer implements MessageServer {
                     program + " is missing: build it first (mvn -q package -DskipTests)");
         }
         List<String> command = new ArrayList<>(settings.commandPrefix());
-        command.addAll(List.of(program.toString(), "run", "--home", folder.toString()));
+        command.addAll(List.of(program.toString(), "run", "--home", directory.toString()));
         set(command, "nameserver.port", Integer.toString(nameServerPort));
         set(command, "broker.port", Integer.toString(brokerPort));
-        OTHER_PORTS.forEach(port -> set(command, port, "0"));
+        UNUSED_PORT_KEYS.forEach(port -> set(command, port, "0"));
         set(command, "store.flush", settings.flush().name().toLowerCase(Locale.ROOT));
         set(command, "broker.autoCreateTopic", Boolean.toString(settings.autoCreateTopic()));
 
@@ -158,12 +163,12 @@ final class WaystationServer implements MessageServer {
         for (String extra : settings.extra()) {
             command.addAll(List.of("-D", extra));
         }
-        return new Launch("waystation", command, environment(), folder, READY);
+        return new Launch("waystation", command, environment(), directory, READY);
     }
 
     private Map<String, String> environment() {
         List<String> flags = new ArrayList<>(settings.jvmFlags());
-        flags.add(PATIENT_STOP);
+        flags.add(STOP_TIMEOUT_FLAG);
         return Map.of(
                 "JAVA_HOME",
                 System.getProperty("java.home"),

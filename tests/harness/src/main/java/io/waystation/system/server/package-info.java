@@ -1,4 +1,7 @@
-/** Server processes: Waystation, and RocketMQ as the reference. */
+/**
+ * Starts and controls server processes for tests: Waystation, and RocketMQ as the reference
+ * implementation.
+ */
 @NullMarked
 package io.waystation.system.server;
 

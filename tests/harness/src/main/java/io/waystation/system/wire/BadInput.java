@@ -15,12 +15,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Something that no client should send, made by chance, and what a server may do about it.
+ * A randomly generated malformed input and the server reactions that are acceptable for it.
  *
- * @param kind of the fault, for reports
- * @param bytes to write to a new connection
- * @param codes that the answer may have; empty when there is none to expect
- * @param mustClose whether the server has to close the connection by itself
+ * @param kind a description of the defect, for failure messages
+ * @param bytes the bytes to write to a new connection
+ * @param codes the acceptable response codes, or empty if no response is expected
+ * @param mustClose whether the server must close the connection
  */
 public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolean mustClose) {
     private static final int FRAME_BYTES_MAX = 16 << 20;
@@ -49,18 +49,20 @@ public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolea
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** What a name server or broker that has a topic may be given. */
+    /** Generates an input for a name server or broker on which the given topic exists. */
     public static BadInput next(RandomGenerator random, String topic) {
         return switch (random.nextInt(14)) {
-            case 0 -> closed("wrong frame length", wrongLength(random));
-            case 1 -> closed("wrong header length", wrongHeaderLength(random));
-            case 2 -> closed("unknown serialisation", unknownSerialization(random));
-            case 3 -> closed("broken JSON header", brokenJson(random));
-            case 4 -> closed("broken binary header", brokenBinary(random));
-            case 5 -> open("frame that never ends", unfinished(random));
-            case 6 -> open("random bytes", bytes(random, 1 + random.nextInt(500)));
-            case 7 -> closed("start of TLS", HexFormat.of().parseHex("160301020001fc03030102"));
-            case 8 -> answered("unknown code", unknownCode(random), NOT_SUPPORTED);
+            case 0 -> expectingClose("wrong frame length", wrongLength(random));
+            case 1 -> expectingClose("wrong header length", wrongHeaderLength(random));
+            case 2 -> expectingClose("unknown serialisation", unknownSerialization(random));
+            case 3 -> expectingClose("broken JSON header", brokenJson(random));
+            case 4 -> expectingClose("broken binary header", brokenBinary(random));
+            case 5 -> expectingNoResponse("frame that never ends", unfinished(random));
+            case 6 -> expectingNoResponse("random bytes", bytes(random, 1 + random.nextInt(500)));
+            case 7 ->
+                    expectingClose(
+                            "start of TLS", HexFormat.of().parseHex("160301020001fc03030102"));
+            case 8 -> expectingResponse("unknown code", unknownCode(random), NOT_SUPPORTED);
             case 9 -> missingField(random, topic);
             case 10 -> wrongType(random, topic);
             case 11 -> illegalName(random);
@@ -69,15 +71,15 @@ public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolea
         };
     }
 
-    private static BadInput closed(String kind, byte[] bytes) {
+    private static BadInput expectingClose(String kind, byte[] bytes) {
         return new BadInput(kind, ByteBuffer.wrap(bytes), Set.of(), true);
     }
 
-    private static BadInput open(String kind, byte[] bytes) {
+    private static BadInput expectingNoResponse(String kind, byte[] bytes) {
         return new BadInput(kind, ByteBuffer.wrap(bytes), Set.of(), false);
     }
 
-    private static BadInput answered(String kind, byte[] bytes, Integer... codes) {
+    private static BadInput expectingResponse(String kind, byte[] bytes, Integer... codes) {
         return new BadInput(kind, ByteBuffer.wrap(bytes), Set.of(codes), false);
     }
 
@@ -91,7 +93,7 @@ public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolea
         return withoutTls(ByteBuffer.allocate(64).putInt(length).array());
     }
 
-    /** The first byte of a TLS handshake would be taken for one. */
+    /** Changes the first byte if the server would mistake it for the start of a TLS handshake. */
     private static byte[] withoutTls(byte[] bytes) {
         if (bytes[0] == 0x16) {
             bytes[0]++;
@@ -118,12 +120,12 @@ public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolea
     }
 
     private static byte[] brokenJson(RandomGenerator random) {
-        byte[] whole = json(PULL, Map.of("topic", "T"));
-        return frame(0, Arrays.copyOf(whole, random.nextInt(whole.length - 1)), new byte[5]);
+        byte[] complete = json(PULL, Map.of("topic", "T"));
+        return frame(0, Arrays.copyOf(complete, random.nextInt(complete.length - 1)), new byte[5]);
     }
 
     private static byte[] brokenBinary(RandomGenerator random) {
-        // A remark that is said to be longer than all the rest.
+        // The declared length of the remark exceeds the rest of the header.
         ByteBuffer header = ByteBuffer.allocate(21 + random.nextInt(50));
         header.putShort((short) SEND_V2).put((byte) 0).putShort((short) 1).putInt(1).putInt(0);
         header.putInt(1000 + random.nextInt(1 << 20));
@@ -142,41 +144,43 @@ public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolea
     }
 
     private static byte[] unknownCode(RandomGenerator random) {
-        // Above Waystation's own codes, and within the 16 bits of a binary header.
+        // The code is higher than Waystation's own codes, but fits the 16 bits of a binary header.
         return frame(25_000 + random.nextInt(5_000), Map.of("a", "b"), new byte[10]);
     }
 
     private static BadInput missingField(RandomGenerator random, String topic) {
-        Map<String, String> fields = send(topic);
+        Map<String, String> fields = sendFields(topic);
         fields.remove(Set.of("b", "e", "h").stream().sorted().toList().get(random.nextInt(3)));
         return switch (random.nextInt(4)) {
-            case 0 -> refused("pull without fields", frame(PULL, Map.of(), new byte[0]));
+            case 0 -> expectingError("pull without fields", frame(PULL, Map.of(), new byte[0]));
             case 1 ->
-                    refused(
+                    expectingError(
                             "offset without fields",
                             frame(UPDATE_OFFSET, Map.of(), bytes(random, 9)));
-            case 2 -> refused("route without topic", frame(ROUTE, Map.of(), new byte[0]));
-            default -> refused("send without a field", frame(SEND_V2, fields, new byte[10]));
+            case 2 -> expectingError("route without topic", frame(ROUTE, Map.of(), new byte[0]));
+            default -> expectingError("send without a field", frame(SEND_V2, fields, new byte[10]));
         };
     }
 
-    private static BadInput refused(String kind, byte[] bytes) {
-        // A name server does not know the broker's commands, nor a broker a name server's.
-        return answered(
+    private static BadInput expectingError(String kind, byte[] bytes) {
+        // NOT_SUPPORTED is acceptable because name servers and brokers reject each other's
+        // commands.
+        return expectingResponse(
                 kind, bytes, SYSTEM_ERROR, NOT_SUPPORTED, MESSAGE_ILLEGAL, INVALID_PARAMETER);
     }
 
     private static BadInput wrongType(RandomGenerator random, String topic) {
         String bad = BAD_NUMBERS[random.nextInt(BAD_NUMBERS.length)];
-        Map<String, String> fields = send(topic);
+        Map<String, String> fields = sendFields(topic);
         fields.put(random.nextBoolean() ? "e" : "g", bad);
         return switch (random.nextInt(3)) {
             case 0 ->
-                    refused(
+                    expectingError(
                             "heartbeat without a body",
                             frame(HEARTBEAT, Map.of(), bytes(random, 40)));
-            case 1 -> refused("lock without a body", frame(LOCK, Map.of(), bytes(random, 40)));
-            default -> refused("number '" + bad + "'", frame(SEND_V2, fields, new byte[10]));
+            case 1 ->
+                    expectingError("lock without a body", frame(LOCK, Map.of(), bytes(random, 40)));
+            default -> expectingError("number '" + bad + "'", frame(SEND_V2, fields, new byte[10]));
         };
     }
 
@@ -187,43 +191,48 @@ public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolea
                         ? "t".repeat(128 + random.nextInt(30_000))
                         : "T" + BAD_TOPIC_CHARACTERS.charAt(at) + "T";
         if (random.nextBoolean()) {
-            return refused("illegal topic", frame(SEND_V2, send(name), new byte[10]));
+            return expectingError("illegal topic", frame(SEND_V2, sendFields(name), new byte[10]));
         }
-        Map<String, String> made = new TreeMap<>(Map.of("topic", name, "defaultTopic", "TBW102"));
-        made.putAll(Map.of("readQueueNums", "4", "writeQueueNums", "4", "perm", "6"));
-        made.putAll(Map.of("topicFilterType", "SINGLE_TAG", "topicSysFlag", "0", "order", "false"));
-        return refused("illegal new topic", frame(CREATE_TOPIC, made, new byte[0]));
+        Map<String, String> fields = new TreeMap<>(Map.of("topic", name, "defaultTopic", "TBW102"));
+        fields.putAll(Map.of("readQueueNums", "4", "writeQueueNums", "4", "perm", "6"));
+        fields.putAll(
+                Map.of("topicFilterType", "SINGLE_TAG", "topicSysFlag", "0", "order", "false"));
+        return expectingError("illegal new topic", frame(CREATE_TOPIC, fields, new byte[0]));
     }
 
     private static BadInput truncatedBatch(RandomGenerator random, String topic) {
         ByteBuffer batch = ByteBuffer.allocate(3 * 40);
         for (int i = 0; i < 3; i++) {
-            // Length, magic, checksum, flag, body, properties.
+            // Each entry consists of length, magic, checksum, flag, body and properties.
             batch.putInt(40).putInt(0).putInt(0).putInt(0).putInt(18).put(new byte[18]);
             batch.putShort((short) 0);
         }
-        byte[] cut = Arrays.copyOf(batch.array(), 1 + random.nextInt(batch.capacity() - 1));
-        cut = cut.length % 40 == 0 ? Arrays.copyOf(cut, cut.length - 1) : cut;
-        Map<String, String> fields = send(topic);
+        byte[] truncated = Arrays.copyOf(batch.array(), 1 + random.nextInt(batch.capacity() - 1));
+        truncated =
+                truncated.length % 40 == 0
+                        ? Arrays.copyOf(truncated, truncated.length - 1)
+                        : truncated;
+        Map<String, String> fields = sendFields(topic);
         fields.put("m", "true");
-        return refused("truncated batch", frame(SEND_BATCH, fields, cut));
+        return expectingError("truncated batch", frame(SEND_BATCH, fields, truncated));
     }
 
     private static BadInput body(RandomGenerator random, String topic) {
-        Map<String, String> fields = send(topic);
+        Map<String, String> fields = sendFields(topic);
         if (random.nextInt(4) == 0) {
             byte[] large = new byte[BODY_BYTES_MAX + 1 + random.nextInt(1 << 20)];
-            return refused("oversized body", frame(SEND_V2, fields, large));
+            return expectingError("oversized body", frame(SEND_V2, fields, large));
         }
-        // Servers keep what they are given: the consumer finds out.
+        // Servers store a body without decompressing it, so only the consumer detects the
+        // corruption.
         fields.put("f", Integer.toString(COMPRESSED | random.nextInt(8) << 8));
         byte[] noise = bytes(random, 1 + random.nextInt(5000));
-        return answered(
+        return expectingResponse(
                 "corrupt compressed body", frame(SEND_V2, fields, noise), SUCCESS, NOT_SUPPORTED);
     }
 
-    /** Fields of a send in their one-letter form; all is well with them. */
-    private static Map<String, String> send(String topic) {
+    /** Returns the header fields of a valid send request, with their one-letter names. */
+    private static Map<String, String> sendFields(String topic) {
         Map<String, String> fields = new TreeMap<>();
         String[] values = {"G", topic, "TBW102", "4", "0", "0", "0", "0", "", "0", "false"};
         IntStream.range(0, values.length)

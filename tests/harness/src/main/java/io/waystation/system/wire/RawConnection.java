@@ -18,15 +18,18 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * A connection that sends remoting commands with a JSON header, one after the other, checking
- * nothing. Not thread-safe.
+ * A blocking connection that sends remoting commands with JSON headers, one at a time and without
+ * validation. Not thread-safe.
  */
 public final class RawConnection implements AutoCloseable {
-    /** Guards against hanging alone: an answer comes late on a slow test machine. */
+    /**
+     * The read timeout. It only guards against a hang, and is long because responses can be late on
+     * a slow test machine.
+     */
     private static final int TIMEOUT_MS = 60_000;
 
     private static final int CLIENT_VERSION = 513;
-    private static final int LENGTH_OF_HEADER = 0x00FF_FFFF;
+    private static final int HEADER_LENGTH_MASK = 0x00FF_FFFF;
 
     private final ObjectMapper json = new ObjectMapper();
     private final Socket socket;
@@ -40,7 +43,7 @@ public final class RawConnection implements AutoCloseable {
         this.out = new DataOutputStream(socket.getOutputStream());
     }
 
-    /** The answer to a command. */
+    /** The response to a command. */
     public record Answer(int code, String remark, Map<String, String> fields, String body) {}
 
     /** Connects to {@code host:port}. */
@@ -60,7 +63,8 @@ public final class RawConnection implements AutoCloseable {
     }
 
     /**
-     * Sends a command and waits for its answer; commands of the server in between are passed over.
+     * Sends a command and waits for its response, skipping any requests that the server sends in
+     * the meantime.
      */
     public Answer call(int code, Map<String, String> fields, String body) {
         try {
@@ -79,7 +83,8 @@ public final class RawConnection implements AutoCloseable {
     }
 
     /**
-     * Writes bytes as they are. What the server has closed by then takes none, which is no error.
+     * Writes raw bytes. Write errors are ignored, because the server may already have closed the
+     * connection.
      */
     public void write(byte[] bytes) {
         try {
@@ -90,7 +95,10 @@ public final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** Waits for the end of the connection; false when the server sends something, or nothing. */
+    /**
+     * Waits for the server to close the connection. Returns false if the server sends data or the
+     * read times out.
+     */
     public boolean isClosedByServer() {
         try {
             return in.read() < 0;
@@ -111,7 +119,7 @@ public final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** The code of the next answer; none when the connection ends first. */
+    /** Returns the code of the next response, or empty if the connection ends first. */
     public OptionalInt readCode() {
         try {
             byte[] frame = new byte[in.readInt()];
@@ -132,25 +140,25 @@ public final class RawConnection implements AutoCloseable {
         }
     }
 
-    private byte[] header(int code, int number, Map<String, String> fields) throws IOException {
+    private byte[] header(int code, int requestId, Map<String, String> fields) throws IOException {
         ObjectNode header = json.createObjectNode();
         header.put("code", code);
         header.put("flag", 0);
         header.put("language", "JAVA");
-        header.put("opaque", number);
+        header.put("opaque", requestId);
         header.put("serializeTypeCurrentRPC", "JSON");
         header.put("version", CLIENT_VERSION);
         header.set("extFields", json.valueToTree(fields));
         return json.writeValueAsBytes(header);
     }
 
-    private Answer read(int number) throws IOException {
+    private Answer read(int requestId) throws IOException {
         while (true) {
             byte[] frame = new byte[in.readInt()];
             in.readFully(frame);
             JsonNode header = json.readTree(frame, Integer.BYTES, headerLength(frame));
-            boolean response = (header.path("flag").asInt() & 1) == 1;
-            if (response && header.path("opaque").asInt() == number) {
+            boolean isResponse = (header.path("flag").asInt() & 1) == 1;
+            if (isResponse && header.path("opaque").asInt() == requestId) {
                 int bodyAt = Integer.BYTES + headerLength(frame);
                 return new Answer(
                         header.path("code").asInt(),
@@ -168,11 +176,11 @@ public final class RawConnection implements AutoCloseable {
     }
 
     private static int headerLength(byte[] frame) {
-        int mark =
+        int typeAndLength =
                 (frame[0] & 0xFF) << 24
                         | (frame[1] & 0xFF) << 16
                         | (frame[2] & 0xFF) << 8
                         | (frame[3] & 0xFF);
-        return mark & LENGTH_OF_HEADER;
+        return typeAndLength & HEADER_LENGTH_MASK;
     }
 }

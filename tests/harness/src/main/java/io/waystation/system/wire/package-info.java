@@ -1,4 +1,7 @@
-/** Single remoting commands over a plain socket: what no published client would send. */
+/**
+ * Sends individual remoting commands over a plain socket, including ones that no released client
+ * would send.
+ */
 @NullMarked
 package io.waystation.system.wire;
 

@@ -21,12 +21,12 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Nodes of the installed tree with default settings, killed at the latest when the JVM exits. Not
- * thread-safe.
+ * A local cluster of node processes, run from the installation directory with default settings. The
+ * nodes are killed on close or when the JVM exits. Not thread-safe.
  */
 public final class TestCluster implements AutoCloseable {
-    /** The timeout of every step, generous for overloaded machines. */
-    public static final Duration LIMIT = Duration.ofMinutes(3);
+    /** The timeout of each step. It is long in order to tolerate overloaded machines. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     public static final Path INSTALLATION =
             Path.of(System.getProperty("waystation.installation")).normalize();
@@ -57,13 +57,16 @@ public final class TestCluster implements AutoCloseable {
         this(plan, unstarted -> {});
     }
 
-    /** Also runs a step before the first start, such as connecting the nodes through relays. */
+    /**
+     * Runs a preparation step, such as connecting the nodes through relays, and then starts the
+     * nodes and waits until all replicas are in sync.
+     */
     public TestCluster(ClusterPlan plan, Consumer<LocalCluster> preparation) {
         nodes = LocalCluster.create(directory, plan, PROGRAM, line -> {});
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
         preparation.accept(nodes);
-        nodes.start(LIMIT);
-        nodes.awaitInSync(LIMIT);
+        nodes.start(TIMEOUT);
+        nodes.awaitInSync(TIMEOUT);
     }
 
     /** Returns the single node that the tests of this JVM share. */
@@ -84,7 +87,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Returns the master of the first group, which is the JMS home group. */
     public ReplicaStatus master() {
-        return nodes.awaitMasters(LIMIT).master(GROUP).orElseThrow();
+        return nodes.awaitMasters(TIMEOUT).master(GROUP).orElseThrow();
     }
 
     /** Creates the console account that {@link #command} uses. */
@@ -146,7 +149,7 @@ public final class TestCluster implements AutoCloseable {
         builder.environment().put("WAYSTATION_PASSWORD", password);
         Process process = builder.start();
         try {
-            if (!process.waitFor(LIMIT) || process.exitValue() != 0) {
+            if (!process.waitFor(TIMEOUT) || process.exitValue() != 0) {
                 throw new AssertionError(command + " failed:\n" + Files.readString(output));
             }
             return Files.readString(output);

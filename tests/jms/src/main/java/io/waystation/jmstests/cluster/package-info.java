@@ -1,4 +1,6 @@
-/** Real node processes for the JMS tests of both flavours. */
+/**
+ * Runs real node processes for the tests of the {@code javax} and {@code jakarta} JMS providers.
+ */
 @NullMarked
 package io.waystation.jmstests.cluster;
 

@@ -50,7 +50,7 @@ final class ArtemisProcess implements AutoCloseable {
                                 .addAcceptorConfiguration("tcp", arguments[0]))
                 .start();
         System.out.println("READY");
-        // Exits with its parent.
+        // Blocks until the parent exits and closes standard input.
         System.in.readAllBytes();
         System.exit(0);
     }

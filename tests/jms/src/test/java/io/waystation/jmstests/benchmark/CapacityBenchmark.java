@@ -12,7 +12,7 @@ import javax.jms.ConnectionFactory;
 import javax.jms.JMSContext;
 import javax.jms.JMSProducer;
 
-/** Prints a node's live heap with many queues and one deep queue, and its recovery time. */
+/** Measures a node's live heap and recovery time with many queues and one deep queue. */
 final class CapacityBenchmark {
     private static final int QUEUES = Integer.getInteger("queues", 10_000);
     private static final int MESSAGES = Integer.getInteger("messages", 10_000_000);
@@ -34,7 +34,7 @@ final class CapacityBenchmark {
 
             long startNs = System.nanoTime();
             node.nodes().kill("n1");
-            node.nodes().restart("n1", TestCluster.LIMIT);
+            node.nodes().restart("n1", TestCluster.TIMEOUT);
             Workload.receive(factory, "DEEP", 1, 1);
             System.out.printf("kill -9 to the first message: %.1f s%n", secondsSince(startNs));
         }

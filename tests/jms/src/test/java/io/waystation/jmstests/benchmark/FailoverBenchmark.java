@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import javax.jms.JMSContext;
 import javax.jms.Queue;
 
-/** Prints the times from a master's kill to the next acknowledged send of an open session. */
+/** Measures the time from killing the master to the next acknowledged send of an open session. */
 final class FailoverBenchmark {
     private static final String STRATEGY = System.getProperty("strategy", "sync");
     private static final int ROUNDS = Integer.getInteger("rounds", 9);
@@ -29,8 +29,8 @@ final class FailoverBenchmark {
                 cluster.nodes().kill(master);
                 context.createProducer().send(queue, "after");
                 pausesMs[round] = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-                cluster.nodes().restart(master, TestCluster.LIMIT);
-                cluster.nodes().awaitInSync(TestCluster.LIMIT);
+                cluster.nodes().restart(master, TestCluster.TIMEOUT);
+                cluster.nodes().awaitInSync(TestCluster.TIMEOUT);
             }
         }
         Arrays.sort(pausesMs);

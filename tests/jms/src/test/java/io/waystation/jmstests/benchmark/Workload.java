@@ -14,7 +14,7 @@ import javax.jms.JMSContext;
 import javax.jms.JMSProducer;
 import javax.jms.Queue;
 
-/** Persistent 1 KiB messages through one queue, using only the JMS API. */
+/** Workloads that pass persistent 1 KiB messages through one queue, using only the JMS API. */
 enum Workload {
     SEND_1(1, 1),
     SEND_16(16, 1),

@@ -20,11 +20,11 @@ import javax.jms.JMSException;
 import javax.jms.Queue;
 
 /**
- * A send and a consume-and-produce commit that are in flight when the master dies. A kill at a
- * random time rarely hits the moments at which they could be lost or repeated.
+ * Keeps a send and a consume-and-produce commit in flight while the master is killed. A kill at a
+ * random time would rarely hit the window in which they could be lost or duplicated.
  */
 final class InterruptedWrites implements AutoCloseable {
-    private static final long WAIT_MS = TestCluster.LIMIT.toMillis();
+    private static final long WAIT_MS = TestCluster.TIMEOUT.toMillis();
 
     private final Queue input = new WaystationQueue("INPUT." + UUID.randomUUID());
     private final Queue committed = new WaystationQueue("COMMITTED." + UUID.randomUUID());
@@ -54,7 +54,10 @@ final class InterruptedWrites implements AutoCloseable {
                         CompletableFuture.runAsync(worker::commit, threads));
     }
 
-    /** Returns once both writes have taken effect, which their client is not told. */
+    /**
+     * Starts both writes and returns once the broker has applied them. The relay withholds the
+     * responses from the client.
+     */
     void startWithoutResponses(Executor threads) throws JMSException {
         broker.relay.hold(TcpRelay.Direction.BACKWARD);
         start(threads);
@@ -74,7 +77,8 @@ final class InterruptedWrites implements AutoCloseable {
 
     void assertAppliedOnce(String situation) throws JMSException {
         calls.join();
-        // Returns the input to its queue unless the commit consumed it.
+        // Closing the session returns the input message to its queue, unless the commit consumed
+        // it.
         worker.close();
         assertEquals(
                 List.of(1, 1, 0),

@@ -32,16 +32,21 @@ import javax.jms.JMSContext;
 import javax.jms.JMSException;
 import javax.jms.Queue;
 
-/** A producer and a transacted consume-and-produce loop run while masters are killed or frozen. */
+/**
+ * Tests a producer and a transacted consume-and-produce loop while masters are killed or suspended.
+ */
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MasterFailoverTest {
     private static final int END = -1;
     private static final int MESSAGES_PER_PHASE = 100;
-    private static final long WAIT_MS = TestCluster.LIMIT.toMillis();
+    private static final long WAIT_MS = TestCluster.TIMEOUT.toMillis();
     private static final Queue IN = new WaystationQueue("ORDERS.IN");
     private static final Queue OUT = new WaystationQueue("ORDERS.OUT");
 
-    /** Time for a faulty master to acknowledge what it cannot replicate. */
+    /**
+     * The time allowed for an isolated master to wrongly acknowledge writes that it cannot
+     * replicate.
+     */
     private static final long ISOLATION_MS = 500;
 
     private final Semaphore progress = new Semaphore(0);
@@ -116,8 +121,8 @@ class MasterFailoverTest {
             throws Exception {
         LocalCluster nodes = cluster.nodes();
         for (Fault fault : faults) {
-            nodes.start(TestCluster.LIMIT);
-            nodes.awaitInSync(TestCluster.LIMIT);
+            nodes.start(TestCluster.TIMEOUT);
+            nodes.awaitInSync(TestCluster.TIMEOUT);
             awaitProgress(clients);
             if (fault == Fault.KILL) {
                 killMaster(cluster, threads);
@@ -132,7 +137,8 @@ class MasterFailoverTest {
     }
 
     /**
-     * Kills the master with writes that a retry could duplicate, and others that it must repeat.
+     * Kills the master with two sets of writes in flight: applied ones that a retry could
+     * duplicate, and unreplicated ones that the client must resend.
      */
     private static void killMaster(TestCluster cluster, ExecutorService threads) throws Exception {
         LocalCluster nodes = cluster.nodes();
@@ -179,7 +185,10 @@ class MasterFailoverTest {
         return count;
     }
 
-    /** Handles no exception: a failover must be invisible. */
+    /**
+     * Forwards messages in transactions. It catches no exceptions, because a failover must be
+     * transparent to the application.
+     */
     private void forward(JMSContext context) {
         JMSConsumer consumer = context.createConsumer(IN);
         int number;

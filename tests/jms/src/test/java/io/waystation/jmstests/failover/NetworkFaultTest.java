@@ -32,7 +32,9 @@ import javax.jms.Session;
 import javax.jms.TemporaryQueue;
 import javax.jms.TransactionRolledBackException;
 
-/** Lost responses, lost sockets and long outages between a client and a running broker. */
+/**
+ * Tests lost responses, dropped connections and long outages between a client and a running broker.
+ */
 class NetworkFaultTest extends JmsFixture {
     private final BlockingQueue<JMSException> problems = new LinkedBlockingQueue<>();
     private RelayedBroker broker;
@@ -114,7 +116,7 @@ class NetworkFaultTest extends JmsFixture {
     }
 
     @Test
-    void closingASessionDoesNotWaitForTheBrokerToReturn() throws Exception {
+    void closingASessionDoesNotWaitForReconnect() throws Exception {
         Session client = connectThroughRelay("").createSession(Session.CLIENT_ACKNOWLEDGE);
         send(queue, "a");
         next(client.createConsumer(queue));
@@ -146,7 +148,7 @@ class NetworkFaultTest extends JmsFixture {
     }
 
     @Test
-    void afterTheFailoverTimeoutAnUnknownOutcomeIsNotCalledARollback() throws Exception {
+    void unknownOutcomeAfterFailoverTimeoutIsNotReportedAsRollback() throws Exception {
         Connection relayed = connectThroughRelay("failoverTimeoutMs=200");
         MessageConsumer idle = relayed.createSession().createConsumer(topic);
         Future<?> receiving = inBackground(() -> assertThrows(JMSException.class, idle::receive));

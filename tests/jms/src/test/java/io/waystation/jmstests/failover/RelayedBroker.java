@@ -19,7 +19,9 @@ import java.util.Map;
 
 import javax.jms.ConnectionFactory;
 
-/** A broker behind a relay, and a name server whose route leads through that relay. */
+/**
+ * A TCP relay in front of a broker, with a stub name server that routes clients through the relay.
+ */
 final class RelayedBroker implements AutoCloseable {
     final TcpRelay relay;
     private final IoThreads threads = new IoThreads("relayed-name-server", 1);
@@ -53,7 +55,10 @@ final class RelayedBroker implements AutoCloseable {
                 "waystation://127.0.0.1:" + nameServer.address().getPort() + "?" + options);
     }
 
-    /** Drops the sockets with whatever is held, and lets new ones through. */
+    /**
+     * Resets the current connections, discarding any held data, and forwards new connections
+     * normally.
+     */
     void dropSockets() {
         relay.reset();
         relay.pass();

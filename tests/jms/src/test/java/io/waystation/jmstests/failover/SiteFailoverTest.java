@@ -18,7 +18,7 @@ import javax.jms.JMSConsumer;
 import javax.jms.JMSContext;
 import javax.jms.Queue;
 
-/** One JMS connection through a switchover, the loss of a site and its return. */
+/** Tests one JMS connection across a switchover, the loss of a site and that site's recovery. */
 @Tag("full")
 @Tag("jms")
 class SiteFailoverTest {
@@ -47,16 +47,16 @@ class SiteFailoverTest {
                 transacted.rollback();
             }
             sites.nodes().kill("b1");
-            sites.nodes().restart("a1", TestCluster.LIMIT);
+            sites.nodes().restart("a1", TestCluster.TIMEOUT);
             sites.commandOn("a1", "dr", "failover", "--to=a", "--yes");
             context.createProducer().send(queue, "later");
 
             JMSConsumer consumer = context.createConsumer(queue);
             for (String body : List.of("mirrored", "later")) {
                 assertEquals(
-                        body, consumer.receiveBody(String.class, TestCluster.LIMIT.toMillis()));
+                        body, consumer.receiveBody(String.class, TestCluster.TIMEOUT.toMillis()));
             }
-            sites.nodes().start(TestCluster.LIMIT);
+            sites.nodes().start(TestCluster.TIMEOUT);
             String quarantine = sites.commandOn("b1", "quarantine", "list", "--json");
             String id = quarantine.replaceFirst("(?s).*?\"id\":\"([^\"]+).*", "$1");
             String others = sites.commandOn("b1", "quarantine", "republish", id);
@@ -69,7 +69,7 @@ class SiteFailoverTest {
                     List.of("staged" + LARGE, "staged too" + LARGE, "lost", LARGE, "last")) {
                 assertTrue(
                         body.equals(
-                                consumer.receiveBody(String.class, TestCluster.LIMIT.toMillis())),
+                                consumer.receiveBody(String.class, TestCluster.TIMEOUT.toMillis())),
                         () -> body.substring(0, 4));
             }
         }

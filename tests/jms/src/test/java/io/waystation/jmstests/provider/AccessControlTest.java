@@ -22,7 +22,10 @@ import javax.jms.MessageConsumer;
 import javax.jms.Queue;
 import javax.jms.Session;
 
-/** The JMS user and password are a client user's access key and secret key. */
+/**
+ * Tests JMS access control, in which the user name and password are a client user's access key and
+ * secret key.
+ */
 @Tag("full")
 @Tag("jms")
 class AccessControlTest extends JmsFixture {

@@ -28,7 +28,7 @@ import javax.jms.XASession;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** The optional facilities that application servers use. */
+/** Tests the optional JMS facilities that application servers use. */
 class ApplicationServerTest extends JmsFixture {
     private record PooledSession(Session session, BlockingQueue<ServerSession> pool)
             implements ServerSession {

@@ -30,7 +30,7 @@ import javax.jms.ResourceAllocationException;
 import javax.jms.Session;
 import javax.jms.TemporaryQueue;
 
-/** Sizes, names and refusals that are specific to this provider. */
+/** Tests the size limits, naming rules and rejections that are specific to this provider. */
 class LimitsTest extends JmsFixture {
     private static final int MIB = 1 << 20;
 
@@ -66,7 +66,7 @@ class LimitsTest extends JmsFixture {
     @Test
     void aRefusedSendLeavesTheTransactionIntact() throws Exception {
         Connection requester = connect(factory);
-        Queue gone = requester.createSession().createTemporaryQueue();
+        Queue deleted = requester.createSession().createTemporaryQueue();
         requester.close();
         Session transacted = connection.createSession(Session.SESSION_TRANSACTED);
         Message wide = transacted.createMessage();
@@ -76,7 +76,7 @@ class LimitsTest extends JmsFixture {
                 ResourceAllocationException.class,
                 () -> sendIn(transacted, queue, "x".repeat(100 * MIB + 1)),
                 () -> transacted.createProducer(queue).send(wide));
-        assertThrows(InvalidDestinationException.class, () -> sendIn(transacted, gone, "reply"));
+        assertThrows(InvalidDestinationException.class, () -> sendIn(transacted, deleted, "reply"));
         sendIn(transacted, queue, "b");
         transacted.commit();
         expectInQueue("a", "b");
@@ -106,7 +106,7 @@ class LimitsTest extends JmsFixture {
     }
 
     @Test
-    void aPoisonMessageEndsInTheDeadLetterQueue() throws Exception {
+    void poisonMessageMovesToDeadLetterQueue() throws Exception {
         Message poison = session.createTextMessage("poison");
         session.createProducer(queue).send(poison);
         Session failing = connection.createSession(Session.SESSION_TRANSACTED);
@@ -120,7 +120,7 @@ class LimitsTest extends JmsFixture {
     }
 
     @Test
-    void applicationClassesNeedTheUrlOption() throws Exception {
+    void deserializingApplicationClassesRequiresAllowedClasses() throws Exception {
         ObjectMessage received =
                 (ObjectMessage) roundTrip(session.createObjectMessage(new Order(1)));
         String refusal =

@@ -33,7 +33,10 @@ import java.util.stream.Stream;
 
 import javax.jms.JMSException;
 
-/** An application runs with one jar of {@code clients/} and the JMS API, and nothing else. */
+/**
+ * Tests that an application runs with only a provider jar from {@code clients/} and the JMS API on
+ * its class path.
+ */
 class PackagedJarsTest {
     @TempDir Path directory;
     private TestCluster cluster = TestCluster.shared();
@@ -114,7 +117,7 @@ class PackagedJarsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"javax", "jakarta"})
-    void nothingInTheJarCanClashWithAnApplication(String flavour) throws Exception {
+    void jarContainsOnlyClassesInProviderPackage(String flavour) throws Exception {
         try (JarFile jar = new JarFile(providerJar(flavour).toFile())) {
             assertEquals(
                     List.of(),

@@ -13,10 +13,10 @@ import javax.jms.Connection;
 import javax.jms.JMSException;
 import javax.jms.MessageConsumer;
 
-/** Consumers in the master's zone, which is "default" here, are served first. */
+/** Tests that consumers in the master's zone, which is "default" here, receive messages first. */
 class ZoneTest extends JmsFixture {
     @Test
-    void theLocalConsumerOvertakesOneThatHasWaitedLonger() throws Exception {
+    void localConsumerTakesPrecedenceOverEarlierRemoteConsumer() throws Exception {
         FutureTask<String> remote = receive("west", null);
         FutureTask<String> local = receive("DEFAULT", null);
 
@@ -27,7 +27,7 @@ class ZoneTest extends JmsFixture {
     }
 
     @Test
-    void anotherZoneReceivesWhatLocalSelectorsLeave() throws Exception {
+    void remoteConsumerReceivesMessagesThatLocalSelectorsReject() throws Exception {
         FutureTask<String> remote = receive("west", null);
         FutureTask<String> local = receive("default", "JMSPriority = 9");
 
@@ -37,7 +37,10 @@ class ZoneTest extends JmsFixture {
         assertFalse(local.isDone());
     }
 
-    /** Returns once the broker knows that the consumer waits for one message. */
+    /**
+     * Starts a blocking receive, and returns once the broker has processed the consumer's request
+     * for one message.
+     */
     private FutureTask<String> receive(String zone, String selector) throws JMSException {
         Connection zoned = connect(factoryWith("prefetch=1&zone=" + zone));
         MessageConsumer consumer = zoned.createSession().createConsumer(queue, selector);
@@ -46,7 +49,8 @@ class ZoneTest extends JmsFixture {
         do {
             assertBlocked(result);
         } while (receiver.getState() != Thread.State.TIMED_WAITING);
-        // A connection's requests are executed in order.
+        // The broker executes a connection's requests in order, so this round trip confirms the
+        // receive request.
         zoned.createSession().createTemporaryQueue();
         return result;
     }

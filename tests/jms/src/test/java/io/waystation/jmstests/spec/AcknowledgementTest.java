@@ -17,11 +17,11 @@ import javax.jms.Message;
 import javax.jms.MessageConsumer;
 import javax.jms.Session;
 
-/** JMS 2.0, chapters 6 and 8: acknowledgement, redelivery and local transactions. */
+/** Tests acknowledgement, redelivery and local transactions (JMS 2.0, chapters 6 and 8). */
 class AcknowledgementTest extends SpecFixture {
     @ParameterizedTest
     @ValueSource(ints = {Session.AUTO_ACKNOWLEDGE, Session.DUPS_OK_ACKNOWLEDGE})
-    void automaticModesAcknowledgeWhatWasReceived(int mode) throws Exception {
+    void automaticModesAcknowledgeReceivedMessages(int mode) throws Exception {
         send(queue, numbers(0, 60));
         try (Session receiver = connection.createSession(mode)) {
             MessageConsumer consumer = receiver.createConsumer(queue);
@@ -47,7 +47,7 @@ class AcknowledgementTest extends SpecFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {Session.CLIENT_ACKNOWLEDGE, Session.SESSION_TRANSACTED})
-    void redeliveryKeepsTheOrderAndCountsOnlyWhatWasSeen(int mode) throws Exception {
+    void redeliveryKeepsOrderAndCountsOnlyReceivedMessages(int mode) throws Exception {
         send(queue, numbers(0, 100));
         Session receiver = connection.createSession(mode);
         MessageConsumer consumer = receiver.createConsumer(queue);

@@ -31,7 +31,7 @@ import javax.jms.Session;
 import javax.jms.TopicConnection;
 import javax.jms.XAConnection;
 
-/** JMS 2.0, chapter 6: client IDs, starting, stopping and closing. */
+/** Tests client IDs, and starting, stopping and closing connections (JMS 2.0, chapter 6). */
 class ConnectionTest extends SpecFixture {
     @Test
     void aClientIdIsUniqueAndSetFirst() throws Exception {
@@ -46,7 +46,7 @@ class ConnectionTest extends SpecFixture {
     }
 
     @Test
-    void stoppingANewConnectionLeavesItsClientIdOpen() throws Exception {
+    void clientIdCanBeSetAfterStoppingANewConnection() throws Exception {
         Connection unused = closeLater(factory.createConnection());
         unused.stop();
         unused.setClientID(name);
@@ -84,7 +84,7 @@ class ConnectionTest extends SpecFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"stop", "connection", "session", "consumer"})
-    void stopAndCloseWaitForTheListener(String what) throws Exception {
+    void stopAndCloseWaitForTheListener(String target) throws Exception {
         BlockingQueue<Message> entered = new LinkedBlockingQueue<>();
         CompletableFuture<Boolean> release = new CompletableFuture<>();
         MessageConsumer observer = connect(factory).createSession().createConsumer(topic);
@@ -98,20 +98,20 @@ class ConnectionTest extends SpecFixture {
                 });
         send(queue, "a");
         next(entered);
-        Future<?> ending = inBackground(() -> end(what, consumer));
+        Future<?> closing = inBackground(() -> stopOrClose(target, consumer));
         try {
-            assertBlocked(ending);
+            assertBlocked(closing);
         } finally {
             release.complete(true);
         }
-        ending.get();
+        closing.get();
         expect(observer, "a");
         expect(connect(factory).createSession().createConsumer(queue));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"connection", "session", "consumer"})
-    void closingEndsABlockedReceive(String what) throws Exception {
+    void closingEndsABlockedReceive(String target) throws Exception {
         MessageConsumer consumer = session.createConsumer(queue);
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         Thread receiver =
@@ -120,12 +120,12 @@ class ConnectionTest extends SpecFixture {
         while (receiver.getState() == Thread.State.RUNNABLE) {
             assertBlocked(outcome);
         }
-        end(what, consumer);
+        stopOrClose(target, consumer);
         assertTrue(outcome.get());
     }
 
-    private void end(String what, MessageConsumer consumer) throws JMSException {
-        switch (what) {
+    private void stopOrClose(String target, MessageConsumer consumer) throws JMSException {
+        switch (target) {
             case "stop" -> connection.stop();
             case "connection" -> connection.close();
             case "session" -> session.close();

@@ -31,7 +31,7 @@ import javax.jms.ObjectMessage;
 import javax.jms.StreamMessage;
 import javax.jms.TextMessage;
 
-/** JMS 2.0, chapter 3: bodies, conversions and foreign messages. */
+/** Tests message bodies, type conversions and other providers' messages (JMS 2.0, chapter 3). */
 class MessageBodiesTest extends SpecFixture {
     private static final Map<Object, String> READABLE_AS =
             Map.of(
@@ -59,7 +59,7 @@ class MessageBodiesTest extends SpecFixture {
             strings = {
                 "Boolean", "Byte", "Short", "Char", "Int", "Long", "Float", "Double", "String"
             })
-    void valuesConvertAsTheTablesSay(String type) throws Exception {
+    void valuesConvertAsSpecified(String type) throws Exception {
         for (Object value : READABLE_AS.keySet()) {
             MapMessage map = session.createMapMessage();
             map.setObject("x", value);

@@ -25,7 +25,7 @@ import javax.jms.MessageFormatException;
 import javax.jms.MessageNotWriteableException;
 import javax.jms.TextMessage;
 
-/** JMS 2.0, chapter 3: headers and properties. */
+/** Tests message headers and properties (JMS 2.0, chapter 3). */
 class MessageHeadersTest extends SpecFixture {
     @Test
     void sendSetsHeadersThatTheReceiverSees() throws Exception {
@@ -98,7 +98,10 @@ class MessageHeadersTest extends SpecFixture {
         assertEquals("order", roundTrip(foreign).getJMSType());
     }
 
-    /** Returns another provider's message, which differs from the content in one method. */
+    /**
+     * Simulates another provider's message with a proxy that delegates to {@code content}, except
+     * for one replaced method.
+     */
     private static Message foreign(Message content, String methodName, Callable<?> replacement) {
         InvocationHandler handler =
                 (proxy, method, arguments) ->

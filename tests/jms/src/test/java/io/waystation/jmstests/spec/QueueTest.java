@@ -29,10 +29,10 @@ import javax.jms.TopicConnection;
 import javax.jms.TopicRequestor;
 import javax.jms.TopicSession;
 
-/** JMS 2.0, chapter 4: the point-to-point model. */
+/** Tests the point-to-point model (JMS 2.0, chapter 4). */
 class QueueTest extends SpecFixture {
     @Test
-    void closingAConsumerReturnsItsPrefetchUncounted() throws Exception {
+    void closingAConsumerRequeuesPrefetchedMessagesWithoutRedeliveredFlag() throws Exception {
         send(queue, numbers(0, 100));
         try (MessageConsumer first = session.createConsumer(queue)) {
             for (String expected : numbers(0, 50)) {
@@ -105,7 +105,7 @@ class QueueTest extends SpecFixture {
     }
 
     @Test
-    void aTemporaryQueueEndsWithItsConnection() throws Exception {
+    void temporaryQueueIsDeletedWithItsConnection() throws Exception {
         Connection owner = connect(factory);
         TemporaryQueue temporary = owner.createSession().createTemporaryQueue();
         owner.close();

@@ -8,7 +8,7 @@ import javax.jms.JMSException;
 import javax.jms.Message;
 import javax.jms.MessageConsumer;
 
-/** JMS 2.0, chapter 3: message selectors. */
+/** Tests message selectors (JMS 2.0, chapter 3). */
 class SelectorTest extends SpecFixture {
     @ParameterizedTest
     @ValueSource(

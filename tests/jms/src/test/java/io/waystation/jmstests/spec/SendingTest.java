@@ -21,7 +21,7 @@ import javax.jms.Message;
 import javax.jms.MessageProducer;
 import javax.jms.Session;
 
-/** JMS 2.0, chapter 7: send options and asynchronous sends. */
+/** Tests send options and asynchronous sends (JMS 2.0, chapter 7). */
 class SendingTest extends SpecFixture {
     @Test
     void higherPrioritiesComeFirst() throws Exception {
@@ -34,7 +34,7 @@ class SendingTest extends SpecFixture {
     }
 
     @Test
-    void messagesWaitForTheirDelayAndExpire() throws Exception {
+    void honorsDeliveryDelayAndExpiration() throws Exception {
         MessageProducer producer = session.createProducer(queue);
         producer.send(session.createTextMessage("expires"), DeliveryMode.PERSISTENT, 4, 1);
         long before = System.currentTimeMillis();

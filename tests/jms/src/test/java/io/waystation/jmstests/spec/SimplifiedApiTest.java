@@ -22,7 +22,10 @@ import javax.jms.Message;
 import javax.jms.MessageFormatRuntimeException;
 import javax.jms.MessageNotWriteableRuntimeException;
 
-/** JMS 2.0: {@code JMSContext}, {@code JMSProducer} and {@code JMSConsumer}. */
+/**
+ * Tests the simplified API of JMS 2.0: {@code JMSContext}, {@code JMSProducer} and {@code
+ * JMSConsumer}.
+ */
 class SimplifiedApiTest extends SpecFixture {
     @Test
     void bodiesAreSentAndReceivedDirectly() {
@@ -60,7 +63,7 @@ class SimplifiedApiTest extends SpecFixture {
     }
 
     @Test
-    void aBodyOfTheWrongTypeStaysFirstInLine() throws Exception {
+    void messageWithWrongBodyTypeStaysAtHeadOfQueue() throws Exception {
         send(queue, "a", "b");
         JMSConsumer consumer = closeLater(factory.createContext()).createConsumer(queue);
         assertThrows(

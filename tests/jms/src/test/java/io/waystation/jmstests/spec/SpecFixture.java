@@ -11,8 +11,8 @@ import org.apache.activemq.artemis.jms.client.ActiveMQJMSConnectionFactory;
 import javax.jms.ConnectionFactory;
 
 /**
- * The base of tests that use only the JMS API. With {@code -Dprovider=artemis} they run against
- * embedded Artemis, which checks the tests' reading of the specification.
+ * The base class of tests that use only the JMS API. With {@code -Dprovider=artemis} they run
+ * against embedded Artemis, which validates the tests' interpretation of the specification.
  */
 abstract class SpecFixture extends JmsFixture {
     private static final boolean IS_REFERENCE = "artemis".equals(System.getProperty("provider"));
@@ -39,8 +39,11 @@ abstract class SpecFixture extends JmsFixture {
         return reference;
     }
 
-    /** Skips the rest of a test on the reference. */
-    static void referenceDiffers(String how) {
-        assumeFalse(IS_REFERENCE, "Artemis " + how);
+    /**
+     * Skips the rest of the test when running against Artemis, which behaves differently from this
+     * point.
+     */
+    static void referenceDiffers(String difference) {
+        assumeFalse(IS_REFERENCE, "Artemis " + difference);
     }
 }

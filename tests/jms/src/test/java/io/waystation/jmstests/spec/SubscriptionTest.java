@@ -12,10 +12,10 @@ import javax.jms.JMSException;
 import javax.jms.MessageConsumer;
 import javax.jms.Session;
 
-/** JMS 2.0, chapters 4 and 8: topics and the four kinds of subscription. */
+/** Tests topics and the four kinds of subscription (JMS 2.0, chapters 4 and 8). */
 class SubscriptionTest extends SpecFixture {
     @Test
-    void eachSubscriberGetsWhatIsPublishedWhileItExists() throws Exception {
+    void subscribersReceiveMessagesPublishedAfterSubscribing() throws Exception {
         send(topic, "early");
         MessageConsumer first = session.createConsumer(topic);
         MessageConsumer second = session.createConsumer(topic);
@@ -25,7 +25,7 @@ class SubscriptionTest extends SpecFixture {
     }
 
     @Test
-    void noLocalSkipsTheOwnConnection() throws Exception {
+    void noLocalSkipsMessagesFromSameConnection() throws Exception {
         MessageConsumer consumer = session.createConsumer(topic, null, true);
         send(topic, "own");
         sendIn(connect(factory).createSession(), topic, "other");

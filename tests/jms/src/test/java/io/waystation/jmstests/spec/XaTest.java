@@ -31,7 +31,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** JMS 2.0, chapter 11: distributed transactions. */
+/** Tests distributed transactions (JMS 2.0, chapter 11). */
 class XaTest extends SpecFixture {
     private final TestXid xid = new TestXid();
     private XAConnection xaConnection;
@@ -93,7 +93,7 @@ class XaTest extends SpecFixture {
     }
 
     @Test
-    void aSuspendedBranchKeepsItsWorkApart() throws Exception {
+    void suspendedBranchIsIsolatedFromOtherBranches() throws Exception {
         resource.start(xid, TMNOFLAGS);
         sendIn(xa, queue, "a");
         resource.end(xid, TMSUSPEND);

@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
-/** Sends each log line to the node whose thread wrote it, instead of the console. Thread-safe. */
+/**
+ * Redirects each log line from the console to the log sink of the node whose thread wrote it.
+ * Thread-safe.
+ */
 public final class CapturedLogs implements AutoCloseable {
-    /** Inherited by the threads that a node starts. */
+    /** The current node's log sink, which the threads that the node starts inherit. */
     private static final ThreadLocal<Consumer<String>> SINK = new InheritableThreadLocal<>();
 
     private final List<Logger> loggers =

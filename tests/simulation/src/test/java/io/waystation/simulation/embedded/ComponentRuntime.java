@@ -44,7 +44,10 @@ final class ComponentRuntime implements AutoCloseable {
     private final Deque<Runnable> undo = new ArrayDeque<>();
 
     /**
-     * @param decorator returns what a constructor receives for a service, given its type
+     * Starts an empty Felix framework.
+     *
+     * @param decorator maps a service's type and instance to the object that is injected into
+     *     constructors
      */
     ComponentRuntime(
             Path storage,

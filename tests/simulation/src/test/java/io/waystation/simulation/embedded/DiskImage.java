@@ -15,16 +15,19 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The content of a directory at one instant.
+ * An in-memory snapshot of a directory tree.
  *
- * @param files by relative path; each character is one byte
+ * @param files the file contents by relative path, with one character per byte
  */
 public record DiskImage(SortedSet<String> directories, SortedMap<String, String> files) {
     public static final DiskImage EMPTY = new DiskImage(new TreeSet<>(), new TreeMap<>());
 
     private static final int PASSES_MAX = 1_000;
 
-    /** Reads a directory that may be in use, until two passes agree. */
+    /**
+     * Takes a snapshot of a directory that may be in use, by reading it until two consecutive
+     * passes are equal.
+     */
     public static DiskImage of(Path directory) throws IOException {
         DiskImage previous = null;
         for (int i = 0; i < PASSES_MAX; i++) {

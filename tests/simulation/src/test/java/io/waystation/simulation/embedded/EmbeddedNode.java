@@ -44,7 +44,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A node with its home. One thread starts and stops it; any thread may call its API. */
+/**
+ * An in-process node with its own home directory. A single thread must start and stop it; any
+ * thread may call its API.
+ */
 public final class EmbeddedNode {
     private static final List<ComponentType> COMPONENTS =
             Stream.of(
@@ -71,7 +74,9 @@ public final class EmbeddedNode {
     private volatile @Nullable NodeApi api;
 
     /**
-     * @param nameServer shared by the nodes of a cluster
+     * Creates the node's home directory and settings, without starting the node.
+     *
+     * @param nameServer the name server that all nodes of the cluster share
      */
     public EmbeddedNode(
             Path directory,
@@ -113,6 +118,8 @@ public final class EmbeddedNode {
     }
 
     /**
+     * Returns the client for the node's management API.
+     *
      * @throws NodeApi.Refused if the node is not running
      */
     public NodeApi api() {
@@ -124,12 +131,13 @@ public final class EmbeddedNode {
     }
 
     /**
-     * Starts the node, or returns the message with which it refuses to start.
+     * Starts the node. Returns the error message if startup fails, and empty otherwise.
      *
-     * @param brokerDelay by which the broker starts after the voter, as when it opens large stores
+     * @param brokerDelay the delay between starting the voter and the broker, which simulates
+     *     opening large stores
      */
     public Optional<String> start(Duration brokerDelay) throws Exception {
-        // A start blocks until the disk responds, and would block the caller with it.
+        // Startup waits for the disk, so a stalled disk would block the caller.
         disk.resume();
         partitions.setIsolated(id, false);
         try {
@@ -153,7 +161,7 @@ public final class EmbeddedNode {
         properties.put("data.folder", home.data().toString());
         properties.put("clock.offsetMs", clockOffset.toMillis());
         runtime = new ComponentRuntime(home.root().resolve("felix"), properties, this::decorate);
-        offer(
+        registerService(
                 RouteRegistry.class,
                 nameServer.registry(),
                 Map.of(
@@ -161,7 +169,7 @@ public final class EmbeddedNode {
                         "nameserver",
                         "waystation.endpoint",
                         nameServer.endpoint()));
-        offer(
+        registerService(
                 UnaryOperator.class,
                 new SettingsEditor(home, Map.of()),
                 Map.of("waystation.node", "settings"));
@@ -172,7 +180,7 @@ public final class EmbeddedNode {
                             log.accept("Status (" + report + "): " + text);
                         }
                     };
-            offer(Consumer.class, launcher, Map.of("waystation.node", report));
+            registerService(Consumer.class, launcher, Map.of("waystation.node", report));
         }
         List<String> configured =
                 Stream.concat(
@@ -194,7 +202,7 @@ public final class EmbeddedNode {
                 Files.readString(data().resolve("local-key")).strip());
     }
 
-    private <T> void offer(Class<T> type, T service, Map<String, Object> properties) {
+    private <T> void registerService(Class<T> type, T service, Map<String, Object> properties) {
         runtime.context().registerService(type, service, FrameworkUtil.asDictionary(properties));
     }
 
@@ -210,7 +218,10 @@ public final class EmbeddedNode {
                 : service;
     }
 
-    /** A killed master would otherwise wait seconds for a hand-over that nobody receives. */
+    /**
+     * Makes a hand-over fail immediately on an isolated node. Otherwise a killed master would wait
+     * seconds for a hand-over that cannot reach any peer.
+     */
     private Object skipHandOverOnCrash(Class<?> type, Object real) {
         return ComponentRuntime.proxy(
                 type,
@@ -225,13 +236,16 @@ public final class EmbeddedNode {
                 });
     }
 
-    /** Begins a crash: nothing that the node does from now on reaches another node. */
+    /** Disconnects the node from all other nodes, as the first step of a simulated crash. */
     public void isolate() {
         api = null;
         partitions.setIsolated(id, true);
     }
 
-    /** Leaves the disk as it is at this instant, as a killed process does. */
+    /**
+     * Simulates a process kill: stops the node and restores the data directory to its state before
+     * the shutdown.
+     */
     public void kill() throws Exception {
         isolate();
         if (runtime != null) {
@@ -241,7 +255,7 @@ public final class EmbeddedNode {
         }
     }
 
-    /** Shuts the node down in order. */
+    /** Shuts the node down gracefully. */
     public void stop() throws Exception {
         api = null;
         disk.resume();
@@ -264,7 +278,7 @@ public final class EmbeddedNode {
                 .collect(Collectors.joining("; "));
     }
 
-    /** Takes effect at the next start. */
+    /** Sets the offset of the node's clock, which takes effect at the next start. */
     public void setClockOffset(Duration offset) {
         clockOffset = offset;
     }
@@ -278,9 +292,9 @@ public final class EmbeddedNode {
     }
 
     /**
-     * Runs a command on the home of the stopped node, and returns its output.
+     * Runs a command on the stopped node's home directory and returns its output.
      *
-     * @throws NodeApi.Refused if it fails
+     * @throws NodeApi.Refused if the command fails
      */
     public String execute(String... command) throws IOException {
         return OfflineCommands.run(home.root(), List.of(command));

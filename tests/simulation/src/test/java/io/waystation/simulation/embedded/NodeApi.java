@@ -13,14 +13,17 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Calls the routes of a node's HTTP API, as the command line on its machine does. Thread-safe. */
+/**
+ * An in-process client of a node's HTTP API that authenticates with the local key, as the command
+ * line on that machine does. Thread-safe.
+ */
 public final class NodeApi {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpApi api;
     private final String token;
 
-    /** An error response, or a node that is not running. */
+    /** Thrown if a request or command fails, or if the node is not running. */
     public static final class Refused extends RuntimeException {
         Refused(String message) {
             super(message);
@@ -40,7 +43,7 @@ public final class NodeApi {
         token = session.path("token").asText();
     }
 
-    /** Creates the first administrator, and returns its session. */
+    /** Creates the first administrator and returns a client that is signed in as that user. */
     public NodeApi setUp(String code) {
         Map<String, String> body =
                 Map.of("code", code, "name", "admin", "password", "password-of-admin");

@@ -16,11 +16,16 @@ import java.util.List;
 import java.util.Properties;
 import java.util.stream.Stream;
 
-/** Runs commands of the command line in this process, and undoes their effects on the process. */
+/**
+ * Runs command-line commands in this JVM, and afterwards restores the system properties and log
+ * level that they change.
+ */
 final class OfflineCommands {
     private OfflineCommands() {}
 
     /**
+     * Runs a command on a node's home directory and returns its output.
+     *
      * @throws NodeApi.Refused with the command's output if its exit code is not 0
      */
     static synchronized String run(Path home, List<String> command) throws IOException {

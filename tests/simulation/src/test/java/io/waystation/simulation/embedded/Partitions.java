@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Cuts links between the nodes of a cluster, above their real transports. Thread-safe. */
+/** Simulates network partitions between nodes by filtering their real transports. Thread-safe. */
 public final class Partitions {
     private final Set<Set<NodeId>> cutLinks = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> isolated = ConcurrentHashMap.newKeySet();
@@ -71,7 +71,7 @@ public final class Partitions {
         };
     }
 
-    /** Presents a cut link to a listener as a lost connection. */
+    /** A listener wrapper that reports a partitioned link as a lost connection. */
     private final class Filter implements ChannelListener {
         private final NodeId self;
         private final ChannelListener listener;

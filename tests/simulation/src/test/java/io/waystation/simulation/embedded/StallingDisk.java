@@ -7,7 +7,10 @@ import io.waystation.spi.store.GroupStoreProvider;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Withholds the completion of every fsync of a node's logs while it is stalled. Thread-safe. */
+/**
+ * Simulates a stalled disk by withholding the fsync completions of a node's logs until it is
+ * resumed. Thread-safe.
+ */
 final class StallingDisk {
     private final List<Runnable> withheld = new ArrayList<>();
     private boolean isStalled;

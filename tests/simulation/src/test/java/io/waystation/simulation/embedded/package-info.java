@@ -1,6 +1,7 @@
 /**
- * Whole nodes in this process: the product's own components, with real voters, stores, sockets and
- * management API. Only the OSGi class loaders, the route exchange and the web server are left out.
+ * Runs complete nodes in the test JVM from the production components, with real voters, stores,
+ * sockets and management API. Only the OSGi class loaders, the route exchange and the web server
+ * are omitted.
  */
 @NullMarked
 package io.waystation.simulation.embedded;

@@ -4,7 +4,10 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** Runs a fault just after the resource's "prepare", or just before its "commit". */
+/**
+ * An XA resource wrapper that injects a fault immediately after {@code prepare} or immediately
+ * before {@code commit}.
+ */
 record FaultyResource(XAResource resource, String faultyCall, Runnable fault)
         implements XAResource {
     @Override

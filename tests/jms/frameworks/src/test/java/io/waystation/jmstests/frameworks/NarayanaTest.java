@@ -24,7 +24,10 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The queue and the database agree after either side crashes during a two-phase commit. */
+/**
+ * Tests that the queue and the database stay consistent when the broker or the application crashes
+ * during a two-phase commit.
+ */
 @Tag("full")
 @Tag("jms")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -49,7 +52,7 @@ class NarayanaTest {
                     "commit",
                     () -> {
                         cluster.nodes().killAll();
-                        cluster.nodes().start(TestCluster.LIMIT);
+                        cluster.nodes().start(TestCluster.TIMEOUT);
                     });
         }
         assertEquals(1, OrderProcessor.storedOrders(directory));

@@ -42,7 +42,8 @@ final class OrderProcessor implements AutoCloseable {
     }
 
     /**
-     * Arguments: URL, directory, then "recover" or a queue and the XA call at which the JVM halts.
+     * Processes an order or runs recovery. The arguments are the URL, the directory, and then
+     * either "recover" or a queue name and the XA call at which the JVM halts.
      */
     public static void main(String[] arguments) throws Exception {
         try (OrderProcessor processor = new OrderProcessor(arguments[0], Path.of(arguments[1]))) {
@@ -87,7 +88,7 @@ final class OrderProcessor implements AutoCloseable {
                                 return resources;
                             }
                         });
-        // Narayana rolls an orphan back only when it has seen it twice.
+        // Narayana rolls back an orphaned branch only after two scans have found it.
         manager.scan();
         manager.scan();
         manager.terminate();

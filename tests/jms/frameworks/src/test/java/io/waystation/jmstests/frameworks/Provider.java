@@ -8,7 +8,10 @@ import javax.naming.Context;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 
-/** Finds the provider through JNDI: the Jakarta classes exist only once the jar is packaged. */
+/**
+ * Looks up the provider through JNDI, because its Jakarta classes exist only after the jar is
+ * packaged.
+ */
 final class Provider {
     private Provider() {}
 

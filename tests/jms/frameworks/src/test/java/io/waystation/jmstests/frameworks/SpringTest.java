@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** Spring's template and listener container on a plain, a caching and a pooled factory. */
+/**
+ * Tests Spring's template and listener container with a plain, a caching and a pooled connection
+ * factory.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class SpringTest {
     private final ConnectionFactory provider = Provider.factory(TestCluster.shared().url());
@@ -55,7 +58,7 @@ class SpringTest {
 
     private void exchangeMessages(ConnectionFactory factory) throws JMSException {
         JmsTemplate template = new JmsTemplate(factory);
-        template.setReceiveTimeout(TestCluster.LIMIT.toMillis());
+        template.setReceiveTimeout(TestCluster.TIMEOUT.toMillis());
         template.convertAndSend(queue, Map.of("order", 1));
         assertEquals(Map.of("order", 1), template.receiveAndConvert(queue));
 

@@ -20,8 +20,11 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
-/** A node with messages that wait: for their time, years ahead, or for the end of a transaction. */
-final class WaitingRun {
+/**
+ * Benchmarks a node that holds many pending messages: messages scheduled up to years ahead, and
+ * half messages of open transactions.
+ */
+final class PendingMessagesRun {
     private static final int IN_FLIGHT = 1024;
     private static final int THREADS = 16;
     private static final long AHEAD_MS_MIN = TimeUnit.DAYS.toMillis(1);
@@ -33,34 +36,35 @@ final class WaitingRun {
     private final byte[] body = new byte[SendLoad.BODY_BYTES];
     private final LongAdder failed = new LongAdder();
 
-    WaitingRun(int timers, int halves, Duration idle) {
+    PendingMessagesRun(int timers, int halves, Duration idle) {
         this.timers = timers;
         this.halves = halves;
         this.idle = idle;
     }
 
     /**
-     * What was found.
+     * The measurements of the run.
      *
-     * @param emptyMiB anonymous resident memory before
-     * @param waitingMiB the same with all that waits
-     * @param restartSeconds kill -9 to the first acknowledged send of a client that is there
-     * @param restartedMiB anonymous resident memory after that and the idle time
+     * @param emptyMiB the anonymous resident memory before the messages are sent
+     * @param waitingMiB the anonymous resident memory with all pending messages
+     * @param restartSeconds the time from kill -9 to the first acknowledged send of a running
+     *     client
+     * @param restartedMiB the anonymous resident memory after the restart and the idle period
      */
-    record Found(
+    record Result(
             double emptyMiB,
             double waitingMiB,
             double restartSeconds,
             double restartedMiB,
             double idleCorePercent) {}
 
-    Found run() {
+    Result run() {
         MessageServer server = ServerKind.WAYSTATION.create(ServerSettings.defaults().asShipped());
         ProcessCost cost = new ProcessCost(server::pids);
         DefaultMQProducer producer = Clients.producer(server.nameServer());
         try {
             server.start();
-            Clients.makeTopic(producer, "T-timers");
+            Clients.createTopic(producer, "T-timers");
             double emptyMiB = cost.rssAnonMiB();
             sendTimers(producer);
             sendHalves(server.nameServer());
@@ -72,7 +76,7 @@ final class WaitingRun {
             double restartSeconds = FirstSend.seconds(server, producer);
             LockSupport.parkNanos(idle.dividedBy(3).toNanos());
             double idleCorePercent = cost.corePercent(idle);
-            return new Found(
+            return new Result(
                     emptyMiB, waitingMiB, restartSeconds, cost.rssAnonMiB(), idleCorePercent);
         } finally {
             producer.shutdown();
@@ -83,7 +87,7 @@ final class WaitingRun {
 
     private void sendTimers(DefaultMQProducer producer) {
         Semaphore inFlight = new Semaphore(IN_FLIGHT);
-        SendCallback answered =
+        SendCallback callback =
                 new SendCallback() {
                     @Override
                     public void onSuccess(SendResult result) {
@@ -103,15 +107,18 @@ final class WaitingRun {
             message.setDeliverTimeMs(System.currentTimeMillis() + aheadMs);
             inFlight.acquireUninterruptibly();
             try {
-                producer.send(message, answered);
+                producer.send(message, callback);
             } catch (Exception notSent) {
-                answered.onException(notSent);
+                callback.onException(notSent);
             }
         }
         inFlight.acquireUninterruptibly(IN_FLIGHT);
     }
 
-    /** Transactions that nobody ends; their producer is gone afterwards. */
+    /**
+     * Sends half messages that are never committed or rolled back, and then shuts down their
+     * producer.
+     */
     private void sendHalves(String nameServer) {
         TransactionMQProducer producer = Clients.undecidedProducer(nameServer);
         try (ExecutorService senders = Executors.newFixedThreadPool(THREADS)) {

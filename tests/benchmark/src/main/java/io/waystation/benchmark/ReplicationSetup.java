@@ -19,8 +19,11 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Servers whose replication is measured, and the unreplicated node beside them. */
-enum Replicated {
+/**
+ * The deployments that the replication benchmark compares, including a standalone node as the
+ * baseline.
+ */
+enum ReplicationSetup {
     NODE,
     NODE_SYNC,
     ROCKETMQ_SYNC,
@@ -31,16 +34,17 @@ enum Replicated {
     private static final int THREE = 3;
 
     /**
-     * Servers that run on empty stores.
+     * A deployment that was started with empty stores.
      *
-     * @param pids of those that serve messages: of the master, who has the most to do, and others
+     * @param pids the process ids of the brokers: the master, which is the busiest, and any other
+     *     replicas
      */
-    record Running(String nameServer, List<Long> pids, List<Path> folders, Runnable end)
+    record Running(String nameServer, List<Long> pids, List<Path> directories, Runnable shutdown)
             implements AutoCloseable {
         @Override
         public void close() {
-            end.run();
-            folders.forEach(Session::delete);
+            shutdown.run();
+            directories.forEach(Session::delete);
         }
     }
 
@@ -77,13 +81,11 @@ enum Replicated {
                 .toList();
     }
 
-    /**
-     * @param settings of each; all but the first join its name server
-     */
+    /** Starts one server for each list of settings. All servers use the first one's name server. */
     private static Running servers(ServerKind kind, Flush flush, List<List<String>> settings) {
         List<MessageServer> servers = new ArrayList<>();
-        for (List<String> own : settings) {
-            List<String> extra = new ArrayList<>(own);
+        for (List<String> serverSettings : settings) {
+            List<String> extra = new ArrayList<>(serverSettings);
             if (!servers.isEmpty()) {
                 extra.add("namesrvAddr=" + servers.getFirst().nameServer());
             }
@@ -101,34 +103,34 @@ enum Replicated {
 
     private static Running nodes(String strategy, int count, Flush flush)
             throws IOException, InterruptedException {
-        Path folder = ServerKind.WAYSTATION.emptyFolder();
+        Path directory = ServerKind.WAYSTATION.emptyFolder();
         String started =
                 cluster(
-                        folder,
+                        directory,
                         "start",
                         "--nodes=" + count,
                         "--groups=1",
                         "--strategy=" + strategy,
                         "-Dstore.flush=" + flush.name().toLowerCase(Locale.ROOT));
-        JsonNode status = new ObjectMapper().readTree(cluster(folder, "status", "--json"));
+        JsonNode status = new ObjectMapper().readTree(cluster(directory, "status", "--json"));
         return new Running(
                 started.strip().substring(started.strip().lastIndexOf('=') + 1),
                 status.findValues("pid").stream().map(JsonNode::asLong).toList(),
-                List.of(folder),
-                () -> stop(folder));
+                List.of(directory),
+                () -> stop(directory));
     }
 
-    private static void stop(Path folder) {
+    private static void stop(Path directory) {
         try {
-            String unused = cluster(folder, "stop");
+            String unused = cluster(directory, "stop");
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private static String cluster(Path folder, String command, String... options)
+    private static String cluster(Path directory, String command, String... options)
             throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(List.of("local-cluster", command, "--dir=" + folder));
+        List<String> all = new ArrayList<>(List.of("local-cluster", command, "--dir=" + directory));
         all.addAll(List.of(options));
         Outcome outcome = CommandLine.run("", all.toArray(String[]::new));
         if (outcome.code() != 0) {

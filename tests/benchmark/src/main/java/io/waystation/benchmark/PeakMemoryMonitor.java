@@ -6,8 +6,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps the highest memory use of a server's processes. */
-final class MemoryWatch implements AutoCloseable {
+/** Samples the memory use of a server's processes and records the peak. */
+final class PeakMemoryMonitor implements AutoCloseable {
     private static final long PERIOD_MS = 500;
 
     private final ScheduledExecutorService timer =
@@ -17,9 +17,10 @@ final class MemoryWatch implements AutoCloseable {
     private volatile double rssAnonMiB;
     private volatile double rssMiB;
 
-    MemoryWatch(ProcessCost cost) {
+    PeakMemoryMonitor(ProcessCost cost) {
         this.cost = cost;
-        var unused = timer.scheduleWithFixedDelay(this::look, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+        var unused =
+                timer.scheduleWithFixedDelay(this::sample, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
     }
 
     double rssAnonMiB() {
@@ -35,7 +36,7 @@ final class MemoryWatch implements AutoCloseable {
         timer.close();
     }
 
-    private void look() {
+    private void sample() {
         rssAnonMiB = Math.max(rssAnonMiB, cost.rssAnonMiB());
         rssMiB = Math.max(rssMiB, cost.rssMiB());
     }
