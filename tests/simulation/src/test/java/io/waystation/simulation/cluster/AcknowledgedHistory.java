@@ -22,16 +22,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The messages that were acknowledged to producers, and the check of all replicas against them. */
+/**
+ * Records the messages that were acknowledged to producers, and verifies all replicas against them.
+ */
 final class AcknowledgedHistory {
     static final String TOPIC = "T";
 
     private final ThreeBrokers brokers;
 
-    /** Bodies by offset that every replica must serve. */
+    /** The message bodies that every replica must serve, keyed by queue offset. */
     private final NavigableMap<Long, String> required = new TreeMap<>();
 
-    /** Bodies that may be in a quarantine instead of the log. */
+    /** The bodies of acknowledged messages that may have been moved from the log to quarantine. */
     private final Set<String> atRisk = new TreeSet<>();
 
     AcknowledgedHistory(ThreeBrokers brokers) {
@@ -46,7 +48,7 @@ final class AcknowledgedHistory {
                                 "offset " + offset + " was acknowledged twice"));
     }
 
-    void add(Sending finished) {
+    void add(BackgroundProducer finished) {
         assertEquals(List.of(), finished.failed());
         for (String line : finished.acknowledged()) {
             String[] bodyAndOffset = line.split(" at ", 2);
@@ -61,7 +63,10 @@ final class AcknowledgedHistory {
         atRisk.add(body);
     }
 
-    /** Retention has deleted the messages before an offset. */
+    /**
+     * Stops requiring the messages before {@code minOffset} and all at-risk messages, because
+     * retention may have deleted them.
+     */
     void expire(long minOffset) {
         required.headMap(minOffset).clear();
         atRisk.clear();
@@ -74,7 +79,7 @@ final class AcknowledgedHistory {
      */
     void check(boolean isComplete) throws Exception {
         Set<Map<Long, String>> versions = new HashSet<>();
-        for (NodeId node : brokers.there()) {
+        for (NodeId node : brokers.reachableNodes()) {
             brokers.await("the last acknowledged message on " + node, () -> hasCaughtUp(node));
             try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
                 Map<Long, String> stored = client.read(TOPIC, 0).headMap(required.lastKey(), true);
@@ -113,9 +118,12 @@ final class AcknowledgedHistory {
         }
     }
 
-    /** An automatic repair must not hide the fault that made it necessary. */
+    /**
+     * Asserts that no replica is reported as diverged, so that an automatic repair cannot hide the
+     * fault that caused it.
+     */
     private void assertNoDivergence() throws Exception {
-        for (NodeId node : brokers.there()) {
+        for (NodeId node : brokers.reachableNodes()) {
             try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
                 assertEquals(Set.of(), client.diverged(), "diverged replicas");
             }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Replicas that return with what a crash left on their disk. */
+/** Tests replicas that restart from the on-disk state left by a crash. */
 class CrashRecoveryTest {
     private static final String TOPIC = "T";
     private static final NodeId N1 = ThreeBrokers.NODES.get(0);
@@ -49,10 +49,14 @@ class CrashRecoveryTest {
                 .identity();
     }
 
-    /** The controller's verdict if it last saw the replica with flush=async before a reboot. */
-    private static boolean mayLackTail(ReplicaIdentity now) {
-        return now.mayLackTail(
-                new ReplicaIdentity(now.replicaId(), now.diskId(), "earlier boot", true, false));
+    /**
+     * Returns whether the controller would suspect a lost log tail, had it last seen the replica
+     * with {@code flush=async} before a reboot.
+     */
+    private static boolean mayLackTail(ReplicaIdentity current) {
+        return current.mayLackTail(
+                new ReplicaIdentity(
+                        current.replicaId(), current.diskId(), "earlier boot", true, false));
     }
 
     @Test
@@ -60,7 +64,7 @@ class CrashRecoveryTest {
             throws Exception {
         try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
             GroupOperator operator = new GroupOperator(brokers);
-            Path state = brokers.folder(N2).resolve("state");
+            Path state = brokers.directory(N2).resolve("state");
             Path olderState = Files.createDirectory(directory.resolve("older-state"));
             Map<Long, String> expected = operator.send(TOPIC, "in state", 2);
             brokers.awaitEqual();
@@ -70,7 +74,8 @@ class CrashRecoveryTest {
             expected.putAll(operator.send(TOPIC, "in segments", 2));
             brokers.awaitEqual();
             brokers.kill(N2);
-            // As after a crash between the segment's commit and the state's.
+            // Restoring the older state simulates a crash between the segment commit and the state
+            // commit.
             copyFiles(olderState, state);
             operator.handOver(N3);
             brokers.kill(N1);

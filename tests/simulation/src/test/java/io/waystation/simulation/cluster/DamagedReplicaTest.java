@@ -38,14 +38,20 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Damage that a reader, a peer or a start finds is repaired, and never costs the good copy. */
+/**
+ * Tests that corruption found by a consumer, by a peer or at startup is repaired, and that an
+ * intact copy is never discarded.
+ */
 class DamagedReplicaTest {
     private static final String TOPIC = "T";
     private static final NodeId N1 = ThreeBrokers.NODES.get(0);
     private static final NodeId N2 = ThreeBrokers.NODES.get(1);
     private static final NodeId N3 = ThreeBrokers.NODES.get(2);
 
-    /** Together more than a store keeps in memory, and than replicas compare at a start. */
+    /**
+     * The number of messages to send. Their total size exceeds both the store's in-memory tail and
+     * the log range that replicas compare at startup.
+     */
     private static final int MESSAGES = 40;
 
     private static final int PAGE_BYTES = 4096;
@@ -68,7 +74,7 @@ class DamagedReplicaTest {
     @Test
     @Tag("full")
     @Tag("recovery")
-    void aReaderGetsEverythingAfterABitFlipsOnTheMaster() throws Exception {
+    void consumerReceivesAllMessagesAfterBitFlipOnMaster() throws Exception {
         readerFindsDamage("sync");
     }
 
@@ -79,7 +85,7 @@ class DamagedReplicaTest {
     void readerFindsDamage(String strategy) throws Exception {
         fill(strategy);
         brokers.controller().grantHandOversTo(N2);
-        flip(N1, 3);
+        flipBit(N1, 3);
         assertEquals(sent, consume());
         assertRepaired(N1);
         assertTrue(reportsDamage(brokers.awaitSettled(), N1), "the master repeats the alarm");
@@ -91,7 +97,8 @@ class DamagedReplicaTest {
     @Tag("recovery")
     void aZeroedLeafRaisesTheAlarmAndTheReplicaIsRebuilt(String strategy) throws Exception {
         fill(strategy);
-        // One flush can take all messages into one segment, which only a later flush seals.
+        // A single flush may write all messages to one segment, which is not sealed until the next
+        // flush.
         brokers.await("the last message in a segment", () -> hasFlushedAll(N3));
         sent.putAll(operator.send(TOPIC, "next", 1));
         brokers.await(
@@ -102,7 +109,7 @@ class DamagedReplicaTest {
         brokers.stop(N3);
         zeroLastLeaf(brokers.segments(N3).getFirst().resolve("data.mdb"));
         brokers.start(N3);
-        // At the latest, the scrub finds it.
+        // The scrubber finds the corruption if startup has not already found it.
         ScrubTarget target = brokers.broker(N3).maintenance().scrubTarget();
         try (Scrubber unused =
                 new Scrubber(
@@ -124,7 +131,10 @@ class DamagedReplicaTest {
         return false;
     }
 
-    /** Follows the newest commit's root to its last leaf. */
+    /**
+     * Zeroes the last leaf page of an LMDB file, found by descending from the root page of the
+     * newest commit.
+     */
     private static void zeroLastLeaf(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         ByteBuffer all = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
@@ -143,8 +153,8 @@ class DamagedReplicaTest {
     void aSourceWithUnknownDamageIsNotCopied(String strategy) throws Exception {
         fill(strategy);
         brokers.controller().grantHandOversTo(N2);
-        flip(N1, 3);
-        flip(N2, 7);
+        flipBit(N1, 3);
+        flipBit(N2, 7);
         findDamage(N1, 3);
         brokers.await("the damage on n2 to be found", () -> !isIntact(N2));
         brokers.controller().grantHandOversTo(N3);
@@ -157,8 +167,8 @@ class DamagedReplicaTest {
     @Tag("recovery")
     void aDamagedSlaveIsRebuiltFromAHealthySlaveIfTheMasterIsDamagedToo() throws Exception {
         fill("sync");
-        flip(N1, 3);
-        flip(N2, 7);
+        flipBit(N1, 3);
+        flipBit(N2, 7);
         findDamage(N1, 3);
         findDamage(N2, 7);
         brokers.await("the rebuild of n2", () -> !retained(N2).isEmpty());
@@ -172,9 +182,9 @@ class DamagedReplicaTest {
     @Tag("recovery")
     void replicasThatAreAllDamagedKeepTheirStoresAndServeEverythingTogether() throws Exception {
         fill("raft");
-        flip(N1, 3);
-        flip(N2, 7);
-        flip(N3, 11);
+        flipBit(N1, 3);
+        flipBit(N2, 7);
+        flipBit(N3, 11);
         findDamage(N1, 3);
         Broker first = brokers.broker(N1);
         brokers.await(
@@ -198,11 +208,11 @@ class DamagedReplicaTest {
     @ValueSource(strings = {"sync", "raft"})
     @Tag("full")
     @Tag("recovery")
-    void aCatchUpThatMeetsDamageContinuesFromAnotherReplica(String strategy) throws Exception {
-        use(strategy);
+    void catchUpContinuesFromAnotherReplicaAfterCorruption(String strategy) throws Exception {
+        useStrategy(strategy);
         brokers.stop(N3);
         send();
-        flip(N1, 3);
+        flipBit(N1, 3);
         brokers.controller().grantHandOversTo(N2);
         brokers.start(N3);
         assertRepaired(N1);
@@ -212,11 +222,11 @@ class DamagedReplicaTest {
     @Tag("full")
     @Tag("recovery")
     void aDamagedMasterKeepsServingWhileAPeerCannotCatchUp() throws Exception {
-        use("async");
+        useStrategy("async");
         brokers.stop(N2);
         brokers.stop(N3);
         send();
-        flip(N1, 3);
+        flipBit(N1, 3);
         Broker damaged = brokers.broker(N1);
         brokers.start(N3);
         brokers.await("the alarm", () -> reportsDamage(N1, N1));
@@ -239,7 +249,8 @@ class DamagedReplicaTest {
     @Tag("recovery")
     void anElectedReplicaWhoseLastRecordIsDamagedIsReplaced(boolean isAhead) throws Exception {
         fill("async");
-        // All three stay in the in-sync set, as in a power cut.
+        // Disconnecting the controller first keeps all three replicas in the in-sync set, as in a
+        // power failure.
         ThreeBrokers.NODES.forEach(brokers.controller()::cut);
         brokers.stop(N2);
         brokers.stop(N3);
@@ -249,7 +260,7 @@ class DamagedReplicaTest {
             }
         }
         brokers.stop(N1);
-        flip(N1, MESSAGES - 1);
+        flipBit(N1, MESSAGES - 1);
         brokers.controller().grantHandOversTo(N2);
 
         HostedGroup damaged = brokers.startHosted(N1);
@@ -257,7 +268,7 @@ class DamagedReplicaTest {
         brokers.start(N3);
         if (isAhead) {
             brokers.await("n1 to stop", () -> damaged.broker() == null);
-            brokers.endLease(N1, 0);
+            brokers.expireLease(N1, 0);
         }
 
         assertRepaired(N1);
@@ -270,7 +281,7 @@ class DamagedReplicaTest {
     void aStoreThatDoesNotOpenIsRetainedAndRebuilt(String strategy, String part) throws Exception {
         fill(strategy);
         brokers.stop(N3);
-        empty(N3, part);
+        truncateFiles(N3, part);
         brokers.startHosted(N3);
         assertRepaired(N3);
     }
@@ -281,7 +292,7 @@ class DamagedReplicaTest {
     void aStoreThatDoesNotOpenStaysInPlaceUntilThereIsAMaster() throws Exception {
         fill("sync");
         ThreeBrokers.NODES.reversed().forEach(brokers::stop);
-        empty(N3, "journal");
+        truncateFiles(N3, "journal");
         HostedGroup group = brokers.startHosted(N3);
         long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
         brokers.await(
@@ -297,12 +308,12 @@ class DamagedReplicaTest {
     }
 
     private void fill(String strategy) throws Exception {
-        use(strategy);
+        useStrategy(strategy);
         send();
         brokers.awaitEqual();
     }
 
-    private void use(String strategy) {
+    private void useStrategy(String strategy) {
         if (!strategy.equals("sync")) {
             operator.changeStrategy(strategy);
         }
@@ -320,7 +331,7 @@ class DamagedReplicaTest {
     }
 
     /** Flips one bit of a message, once it is in a sealed segment and no longer in memory. */
-    private void flip(NodeId node, int message) throws IOException {
+    private void flipBit(NodeId node, int message) throws IOException {
         brokers.await(
                 "the last message in a segment",
                 () ->
@@ -346,8 +357,8 @@ class DamagedReplicaTest {
                 : -1;
     }
 
-    private void empty(NodeId node, String part) throws IOException {
-        try (Stream<Path> files = Files.walk(brokers.folder(node).resolve(part))) {
+    private void truncateFiles(NodeId node, String part) throws IOException {
+        try (Stream<Path> files = Files.walk(brokers.directory(node).resolve(part))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Files.write(file, new byte[0]);
             }
@@ -368,7 +379,7 @@ class DamagedReplicaTest {
                 () -> {
                     for (NodeId node : ThreeBrokers.NODES) {
                         if (brokers.status(node).role() == Role.MASTER) {
-                            readOn(node, received);
+                            readAvailable(node, received);
                         }
                     }
                     return received.size() >= sent.size();
@@ -376,7 +387,7 @@ class DamagedReplicaTest {
         return received;
     }
 
-    private void readOn(NodeId node, Map<Long, String> received) throws Exception {
+    private void readAvailable(NodeId node, Map<Long, String> received) throws Exception {
         try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
             for (String body = client.tryRead(TOPIC, received.size());
                     body != null;
@@ -387,11 +398,12 @@ class DamagedReplicaTest {
     }
 
     private boolean isIntact(NodeId node) {
-        return !Files.exists(brokers.folder(node).resolve("damaged")) && retained(node).isEmpty();
+        return !Files.exists(brokers.directory(node).resolve("damaged"))
+                && retained(node).isEmpty();
     }
 
     private List<RetainedStore> retained(NodeId node) {
-        return RetainedStores.beside(brokers.folder(node)).list().stream()
+        return RetainedStores.beside(brokers.directory(node)).list().stream()
                 .filter(store -> store.cause() == RetainedStore.Cause.DAMAGED)
                 .toList();
     }

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Replicas that acknowledge one thing and store another. */
+/** Tests replicas whose stored records differ from the records that they acknowledged. */
 class DivergedReplicaTest {
     private static final String TOPIC = "T";
     private static final NodeId N1 = ThreeBrokers.NODES.get(0);
@@ -130,7 +130,7 @@ class DivergedReplicaTest {
                         brokers.await("the rebuild of " + node, () -> brokers.broker(node) != old));
         send(1);
         brokers.awaitEqual();
-        for (NodeId node : brokers.there()) {
+        for (NodeId node : brokers.reachableNodes()) {
             operator.assertStored(node, TOPIC, expected);
         }
     }
@@ -139,7 +139,10 @@ class DivergedReplicaTest {
         return new LogFrame(frame.index(), frame.term(), FrameKind.NO_OP, ByteBuffer.allocate(0));
     }
 
-    /** An intact record of the same position and length. */
+    /**
+     * Returns a valid frame whose record has the same position and length but a different store
+     * time.
+     */
     private static LogFrame withOtherTime(LogFrame frame) {
         BatchRecord record = BatchRecord.of(frame.payload());
         BatchBuilder copy = new BatchBuilder(record.length());

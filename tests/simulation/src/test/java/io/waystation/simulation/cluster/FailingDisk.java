@@ -22,23 +22,27 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
 /**
- * The stores of a node whose disk takes no more from some step on: what is kept beside the log, or
- * cut off it, is a step. A process that is killed there leaves the same.
+ * A store provider that simulates a disk failure after a given number of steps. A step is a log
+ * metadata write or a log suffix truncation. The resulting on-disk state is the same as if the
+ * process had been killed at that step.
  */
 final class FailingDisk implements GroupStoreProvider {
     private static final int NEVER = Integer.MAX_VALUE;
 
-    private final GroupStoreProvider real;
+    private final GroupStoreProvider delegate;
     private final AtomicInteger stepsLeft = new AtomicInteger(NEVER);
 
     private final AtomicReference<@Nullable UnaryOperator<LogFrame>> corruption =
             new AtomicReference<>();
 
-    FailingDisk(GroupStoreProvider real) {
-        this.real = real;
+    FailingDisk(GroupStoreProvider delegate) {
+        this.delegate = delegate;
     }
 
-    /** Stores something else in place of the next record, and reports success. */
+    /**
+     * Stores the result of {@code change} instead of the next record, and reports the append as
+     * successful.
+     */
     void corruptNextRecord(UnaryOperator<LogFrame> change) {
         corruption.set(change);
     }
@@ -49,26 +53,27 @@ final class FailingDisk implements GroupStoreProvider {
         return change == null ? frame : change.apply(frame);
     }
 
-    /** So many steps are done before the one that is not. */
+    /** Lets the given number of steps succeed and fails all later steps. */
     void failAfter(int steps) {
         stepsLeft.set(steps);
     }
 
     @Override
-    public GroupStore open(GroupName group, Path folder) {
-        return watched(GroupStore.class, real.open(group, folder));
+    public GroupStore open(GroupName group, Path directory) {
+        return intercepted(GroupStore.class, delegate.open(group, directory));
     }
 
-    private <T> T watched(Class<T> type, Object whole) {
+    private <T> T intercepted(Class<T> type, Object target) {
         return type.cast(
                 Proxy.newProxyInstance(
                         type.getClassLoader(),
                         new Class<?>[] {type},
-                        (proxy, method, arguments) -> call(whole, method, arguments)));
+                        (proxy, method, arguments) -> call(target, method, arguments)));
     }
 
     private @Nullable Object call(
-            Object whole, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
+            Object target, Method method, @Nullable Object @Nullable [] arguments)
+            throws Throwable {
         if (method.getName().equals("isSafeToReopen") && stepsLeft.get() == 0) {
             // The replica stays stopped until the test restarts it.
             return false;
@@ -86,10 +91,10 @@ final class FailingDisk implements GroupStoreProvider {
             arguments[0] = frames.stream().map(frame -> stored((LogFrame) frame)).toList();
         }
         try {
-            Object result = method.invoke(whole, arguments);
+            Object result = method.invoke(target, arguments);
             return result instanceof MessageLog log
-                    ? watched(MessageLog.class, log)
-                    : result instanceof LogMeta meta ? watched(LogMeta.class, meta) : result;
+                    ? intercepted(MessageLog.class, log)
+                    : result instanceof LogMeta meta ? intercepted(LogMeta.class, meta) : result;
         } catch (InvocationTargetException e) {
             throw e.getCause();
         }

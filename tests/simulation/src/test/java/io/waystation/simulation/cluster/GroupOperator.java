@@ -18,17 +18,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Operator actions on {@link ThreeBrokers}. Each returns when it has taken effect. */
+/**
+ * Performs operator actions on a {@link ThreeBrokers} cluster. Each method blocks until its action
+ * has taken effect.
+ */
 final class GroupOperator {
     private final ThreeBrokers brokers;
-    private final OneVoter controller;
+    private final SingleVoterController controller;
 
     GroupOperator(ThreeBrokers brokers) {
         this.brokers = brokers;
         this.controller = brokers.controller();
     }
 
-    /** Starts brokers that have all three strategies and begin with {@code sync}. */
+    /**
+     * Starts brokers that support the {@code sync}, {@code async} and {@code raft} strategies. The
+     * group initially uses {@code sync}.
+     */
     static ThreeBrokers startBrokers(Path directory) {
         return new ThreeBrokers(
                 directory,
@@ -76,7 +82,7 @@ final class GroupOperator {
     void addReplica(NodeId node) {
         List<NodeId> members = new ArrayList<>(brokers.members());
         members.add(node);
-        brokers.want(members);
+        brokers.setDesiredMembers(members);
         brokers.start(node);
         awaitMembers(members);
         brokers.awaitSettled();
@@ -87,16 +93,23 @@ final class GroupOperator {
         List<NodeId> members = new ArrayList<>(brokers.members());
         members.remove(node);
         if (brokers.awaitSettled().equals(node)) {
-            handOver(members.stream().filter(brokers.there()::contains).findFirst().orElseThrow());
+            handOver(
+                    members.stream()
+                            .filter(brokers.reachableNodes()::contains)
+                            .findFirst()
+                            .orElseThrow());
         }
-        brokers.want(members);
+        brokers.setDesiredMembers(members);
         awaitMembers(members);
         brokers.stop(node);
         brokers.wipe(node);
         brokers.awaitSettled();
     }
 
-    /** An unreachable member may lack its vote until it returns. */
+    /**
+     * Waits until the controller reports the given members. Unreachable members may be missing,
+     * because they may not get a vote until they reconnect.
+     */
     private void awaitMembers(List<NodeId> members) {
         brokers.await(
                 "members " + members,
@@ -104,7 +117,7 @@ final class GroupOperator {
                     List<NodeId> actual = controller.group().members();
                     return members.containsAll(actual)
                             && members.stream()
-                                    .filter(brokers.there()::contains)
+                                    .filter(brokers.reachableNodes()::contains)
                                     .allMatch(actual::contains);
                 });
     }

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 
-/** Raft followers can commit and deliver a message before the leader has stored it. */
+/**
+ * Tests the case in which Raft followers commit and deliver a message before the leader has stored
+ * it.
+ */
 @Tag("full")
 @Tag("simulation")
 final class LaggingMasterTest {

@@ -22,7 +22,10 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A message of the highest configurable size passes every layer that copies the log. */
+/**
+ * Tests that a message of the maximum configurable size passes through every layer that replicates
+ * the log.
+ */
 final class LargeMessageTest {
 
     private static final int BATCH_MESSAGES = 16_384;
@@ -57,7 +60,10 @@ final class LargeMessageTest {
         }
     }
 
-    /** Less than 4 MiB as sent. With bodies of 77 bytes, keys and topic expand it to 16 MiB. */
+    /**
+     * Builds a batch of less than 4 MiB on the wire. With 77-byte bodies, the keys and the topic
+     * name expand it to 16 MiB in the log.
+     */
     private static byte[] batch(int bodyBytes) {
         String keys =
                 IntStream.range('0', '0' + MessageEntry.KEYS_MAX)

@@ -56,13 +56,13 @@ final class LinkedSite implements AutoCloseable {
     final String name;
     final List<NodeId> nodes;
     final LocalNameServer nameServer = new LocalNameServer();
-    final OneVoter controller;
+    final SingleVoterController controller;
     SiteSetup setup;
     GroupSetup.Retention retention = GroupSetup.Retention.FOREVER;
     ClusterFeatures features = ClusterFeatures.latest();
     long quarantineBytesMax = 64 << 20;
 
-    /** What the links of this site are told; the stores keep working. */
+    /** If true, this site's DR links treat the disk as stalled. The stores keep working. */
     volatile boolean isDiskStalled;
 
     private final TwoSites sites;
@@ -82,7 +82,7 @@ final class LinkedSite implements AutoCloseable {
                         .mapToObj(i -> new NodeId(name + i))
                         .toList();
         network = new MemoryNetwork(Set.copyOf(nodes));
-        controller = new OneVoter(GROUP, nodes);
+        controller = new SingleVoterController(GROUP, nodes);
         setup = new SiteSetup(name, "a", true, TimeUnit.HOURS.toMillis(1), false);
     }
 
@@ -125,7 +125,10 @@ final class LinkedSite implements AutoCloseable {
         groups.put(node, open(node, GROUP));
     }
 
-    /** Opens another group at a site of one node, until the site stops. */
+    /**
+     * Opens an additional broker group on a single-node site. The group stays open until the site
+     * stops.
+     */
     SiteGroup addGroup(GroupName name) {
         addedGroups.add(open(nodes.getFirst(), name));
         return addedGroups.getLast().site();
@@ -166,7 +169,7 @@ final class LinkedSite implements AutoCloseable {
     }
 
     private BrokerOptions options(NodeId node, GroupName group) {
-        GroupOptions patient = new GroupOptions(2, GroupOptions.DEFAULT.belowMinimum(), 10_000);
+        GroupOptions tolerant = new GroupOptions(2, GroupOptions.DEFAULT.belowMinimum(), 10_000);
         return new BrokerOptions(
                 node,
                 "default",
@@ -179,7 +182,7 @@ final class LinkedSite implements AutoCloseable {
                 new BrokerOptions.Replicas(
                         nodes.size() == 1 ? List.of() : nodes,
                         nodes.indexOf(node) + 1,
-                        patient,
+                        tolerant,
                         quarantineBytesMax,
                         true),
                 new GroupSetup.Topics(true, 1, true, MessageLimits.BODY_BYTES_MAX),
@@ -213,7 +216,7 @@ final class LinkedSite implements AutoCloseable {
         Optional.ofNullable(links.remove(node)).ifPresent(DrLink::close);
         controller.cut(node);
         network.cut(node);
-        controller.endLease(node, 0);
+        controller.expireLease(node, 0);
         groups.remove(node).close();
     }
 
@@ -258,7 +261,10 @@ final class LinkedSite implements AutoCloseable {
         }
     }
 
-    /** Sends numbered messages, each until it is acknowledged, and returns them by offset. */
+    /**
+     * Sends numbered messages, retrying each until it is acknowledged, and returns their bodies
+     * keyed by offset.
+     */
     Map<Long, String> send(String prefix, int count) {
         Map<Long, String> sent = new TreeMap<>();
         sites.await(
@@ -314,7 +320,7 @@ final class LinkedSite implements AutoCloseable {
         return Backup.in(target).getFirst();
     }
 
-    /** Replaces the store of a stopped site of one node. */
+    /** Restores the store of a stopped single-node site from a backup. */
     void restore(Backup backup, long offsetGap) {
         RestorePoint.endOf(backup).restoreTo(directory(nodes.getFirst()), true, offsetGap);
     }

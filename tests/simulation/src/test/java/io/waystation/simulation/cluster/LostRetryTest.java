@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A message whose retry is lost in a failover is delivered again. */
+/** Tests that a message is redelivered if its copy in the retry topic is lost in a failover. */
 class LostRetryTest {
     private static final String TOPIC = TwoSites.TOPIC;
     private static final MessageQueue QUEUE = new MessageQueue(TOPIC, "g1", 0);
@@ -80,7 +80,7 @@ class LostRetryTest {
         }
     }
 
-    /** The requests are those of RocketMQ's push consumer before its first heartbeat. */
+    /** Sends the same requests as RocketMQ's push consumer does before its first heartbeat. */
     @Test
     @Tag("full")
     @Tag("recovery")
@@ -126,7 +126,7 @@ class LostRetryTest {
                 assertEquals(ResponseCode.SUCCESS, consumer.code(commit(20)));
                 assertEquals(20, tools.puller("C").committed(QUEUE).orElseThrow());
             }
-            // An operator may skip the backlog.
+            // An operator's commit may skip the backlog, so it is accepted without a redelivery.
             tools.puller("D").commit(QUEUE, 20);
             assertEquals(20, tools.puller("D").committed(QUEUE).orElseThrow());
         }
@@ -143,7 +143,7 @@ class LostRetryTest {
                 brokers.awaitEqual();
                 brokers.cut(master);
                 assertEquals(ResponseCode.SUCCESS, client.send(TOPIC, "ordinary").code());
-                brokers.endLease(master, 1_000);
+                brokers.expireLease(master, 1_000);
                 assertNotEquals(ResponseCode.SUCCESS, client.send("%RETRY%C", "second").code());
             }
         }

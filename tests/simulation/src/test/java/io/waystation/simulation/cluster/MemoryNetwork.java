@@ -15,19 +15,25 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Connects nodes of one process; one thread carries everything. A node can be cut off. */
+/**
+ * An in-memory network between the nodes of one process. A single thread delivers all messages.
+ * Nodes can be partitioned from the network.
+ */
 final class MemoryNetwork implements AutoCloseable {
     private final Set<NodeId> nodes;
-    private final Set<NodeId> cutOff = new HashSet<>();
-    private final Map<Place, ChannelListener> open = new HashMap<>();
+    private final Set<NodeId> partitioned = new HashSet<>();
+    private final Map<ChannelAddress, ChannelListener> listeners = new HashMap<>();
     private final ExecutorService thread =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("memory-network").factory());
 
-    /** Counts what was connected and cut off, so that nothing comes late. */
-    private long cuts;
+    /**
+     * The number of partitions so far. Used to drop messages that were in flight when their sender
+     * or receiver was partitioned.
+     */
+    private long partitionCount;
 
-    private record Place(NodeId node, String channel) {}
+    private record ChannelAddress(NodeId node, String channel) {}
 
     MemoryNetwork(Set<NodeId> nodes) {
         this.nodes = nodes;
@@ -47,20 +53,24 @@ final class MemoryNetwork implements AutoCloseable {
 
             @Override
             public NodeChannel open(String name, ChannelListener listener) {
-                return new End(new Place(self, name), listener);
+                return new MemoryChannel(new ChannelAddress(self, name), listener);
             }
         };
     }
 
-    /** Nothing reaches the node any more or comes from it; all are told. */
+    /**
+     * Partitions a node from all other nodes and notifies the channel listeners on both sides of
+     * the disconnection.
+     */
     synchronized void cut(NodeId node) {
-        if (cutOff.add(node)) {
-            cuts++;
-            for (Map.Entry<Place, ChannelListener> end : Map.copyOf(open).entrySet()) {
-                NodeId there = end.getKey().node;
-                List<NodeId> lost = there.equals(node) ? List.copyOf(nodes) : List.of(node);
+        if (partitioned.add(node)) {
+            partitionCount++;
+            for (Map.Entry<ChannelAddress, ChannelListener> end :
+                    Map.copyOf(listeners).entrySet()) {
+                NodeId owner = end.getKey().node;
+                List<NodeId> lost = owner.equals(node) ? List.copyOf(nodes) : List.of(node);
                 for (NodeId peer : lost) {
-                    if (!peer.equals(there)) {
+                    if (!peer.equals(owner)) {
                         thread.execute(() -> end.getValue().disconnected(peer));
                     }
                 }
@@ -69,32 +79,33 @@ final class MemoryNetwork implements AutoCloseable {
     }
 
     synchronized void heal(NodeId node) {
-        cutOff.remove(node);
+        partitioned.remove(node);
     }
 
     synchronized boolean isReachable(NodeId node) {
-        return !cutOff.contains(node);
+        return !partitioned.contains(node);
     }
 
     private synchronized boolean isConnected(NodeId from, NodeId to) {
-        return !cutOff.contains(from) && !cutOff.contains(to);
+        return !partitioned.contains(from) && !partitioned.contains(to);
     }
 
-    private synchronized boolean send(Place from, NodeId to, ByteBuffer message) {
+    private synchronized boolean send(ChannelAddress from, NodeId to, ByteBuffer message) {
         if (!isConnected(from.node, to)) {
             return false;
         }
         ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message.duplicate()).flip();
-        long sentAt = cuts;
-        thread.execute(() -> deliver(from, to, copy, sentAt));
+        long partitionCountAtSend = partitionCount;
+        thread.execute(() -> deliver(from, to, copy, partitionCountAtSend));
         return true;
     }
 
-    private void deliver(Place from, NodeId to, ByteBuffer message, long sentAt) {
+    private void deliver(
+            ChannelAddress from, NodeId to, ByteBuffer message, long partitionCountAtSend) {
         ChannelListener listener;
         synchronized (this) {
-            boolean isLost = cuts != sentAt && !isConnected(from.node, to);
-            listener = isLost ? null : open.get(new Place(to, from.channel));
+            boolean isLost = partitionCount != partitionCountAtSend && !isConnected(from.node, to);
+            listener = isLost ? null : listeners.get(new ChannelAddress(to, from.channel));
         }
         if (listener != null) {
             listener.received(from.node, message);
@@ -106,35 +117,35 @@ final class MemoryNetwork implements AutoCloseable {
         thread.shutdown();
     }
 
-    private final class End implements NodeChannel {
-        private final Place place;
+    private final class MemoryChannel implements NodeChannel {
+        private final ChannelAddress address;
 
-        End(Place place, ChannelListener listener) {
-            this.place = place;
+        MemoryChannel(ChannelAddress address, ChannelListener listener) {
+            this.address = address;
             synchronized (MemoryNetwork.this) {
-                open.put(place, listener);
+                listeners.put(address, listener);
             }
         }
 
         @Override
         public boolean send(NodeId to, ByteBuffer message) {
-            return MemoryNetwork.this.send(place, to, message);
+            return MemoryNetwork.this.send(address, to, message);
         }
 
         @Override
         public boolean isConnected(NodeId node) {
-            return MemoryNetwork.this.isConnected(place.node, node);
+            return MemoryNetwork.this.isConnected(address.node, node);
         }
 
         @Override
         public void close() {
             synchronized (MemoryNetwork.this) {
-                open.remove(place);
+                listeners.remove(address);
             }
-            CountDownLatch ended = new CountDownLatch(1);
-            thread.execute(ended::countDown);
+            CountDownLatch drained = new CountDownLatch(1);
+            thread.execute(drained::countDown);
             try {
-                ended.await();
+                drained.await();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

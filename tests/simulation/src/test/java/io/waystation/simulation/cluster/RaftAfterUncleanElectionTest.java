@@ -10,7 +10,10 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Strategy {@code raft} on a log that has the offset gap of an unclean election. */
+/**
+ * Tests the {@code raft} strategy on a log that contains the offset gap left by an unclean
+ * election.
+ */
 class RaftAfterUncleanElectionTest {
     private static final String TOPIC = "T";
     private static final NodeId N1 = ThreeBrokers.NODES.get(0);

@@ -1,7 +1,7 @@
 package io.waystation.simulation.cluster;
 
 import static io.waystation.simulation.cluster.ReplicatedBrokersTest.assertNothingLost;
-import static io.waystation.simulation.cluster.ReplicatedBrokersTest.awaitMore;
+import static io.waystation.simulation.cluster.ReplicatedBrokersTest.awaitMoreSends;
 
 import io.waystation.controller.Configuration;
 import io.waystation.spi.NodeId;
@@ -12,19 +12,20 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Nodes that shall not be master of a group that elects by itself. */
+/** Tests that a {@code raft} group avoids drained nodes when it elects a master. */
 class RaftDrainTest {
     private static final int PAUSE_MS = 5;
 
     @Test
-    void aDrainedNodeIsMasterOnlyWhileNobodyElseCanBe(@TempDir Path folder) throws Exception {
-        try (ThreeBrokers brokers = new ThreeBrokers(folder, ReplicatedBrokersTest::raft)) {
+    void drainedNodeIsMasterOnlyIfNoOtherNodeIsEligible(@TempDir Path directory) throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, ReplicatedBrokersTest::raft)) {
             NodeId first = brokers.awaitSettled();
             List<NodeId> others =
                     ThreeBrokers.NODES.stream().filter(node -> !node.equals(first)).toList();
-            Sending sending = new Sending(brokers.nameServer.endpoint(), "T", 0, PAUSE_MS);
-            try (sending) {
-                awaitMore(brokers, sending);
+            BackgroundProducer producer =
+                    new BackgroundProducer(brokers.nameServer.endpoint(), "T", 0, PAUSE_MS);
+            try (producer) {
+                awaitMoreSends(brokers, producer);
                 drain(brokers, first, true);
                 drain(brokers, others.getFirst(), true);
                 awaitMaster(brokers, others.getLast());
@@ -34,7 +35,7 @@ class RaftDrainTest {
 
                 brokers.kill(others.getLast());
                 brokers.awaitSettled();
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
                 brokers.start(others.getLast());
                 awaitMaster(brokers, others.getLast());
 
@@ -44,7 +45,7 @@ class RaftDrainTest {
                 brokers.start(others.getLast());
             }
             brokers.awaitSettled();
-            assertNothingLost(brokers, sending);
+            assertNothingLost(brokers, producer);
         }
     }
 

@@ -102,10 +102,11 @@ final class RandomOperations {
         return switch (action) {
             case CHANGE_STRATEGY -> !staysWithRaft;
             case HAND_OVER -> true;
-            // These are slow, and teach little when repeated.
+            // These actions are slow and add little coverage when repeated, so each runs at most
+            // once.
             case RETENTION, KILL_ALL -> !trace.contains(action.name());
             case ADD_REPLICA -> members.size() < 4;
-            case REMOVE_REPLICA -> brokers.there().size() > 2;
+            case REMOVE_REPLICA -> brokers.reachableNodes().size() > 2;
             case UNCLEAN_ELECTION -> !strategy.equals("raft");
             case FAIL_MASTER, FAIL_SLAVE, LOSE_DISK -> absent == null && members.size() > 2;
             case RETURN -> absent != null;
@@ -124,7 +125,7 @@ final class RandomOperations {
             case FAIL_MASTER -> failMaster();
             case FAIL_SLAVE -> underLoad(() -> fail(slave(), choose(Stream.of(Fault.values()))));
             case LOSE_DISK -> underLoad(this::loseDisk);
-            case RETURN -> underLoad(this::bringBack);
+            case RETURN -> underLoad(this::recoverAbsentNode);
             case KILL_ALL -> underLoadUnlessAsync(this::killAll);
         }
         sendAndCheck();
@@ -136,7 +137,8 @@ final class RandomOperations {
     }
 
     private void underLoad(Executable action) throws Throwable {
-        Sending load = new Sending(brokers.nameServer.endpoint(), TOPIC, 0, LOAD_PAUSE_MS);
+        BackgroundProducer load =
+                new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC, 0, LOAD_PAUSE_MS);
         try (load) {
             brokers.await("load", () -> !load.acknowledged().isEmpty());
             action.execute();
@@ -145,7 +147,10 @@ final class RandomOperations {
         history.add(load);
     }
 
-    /** Under {@code async} the loss of a master may cost any send in flight. */
+    /**
+     * Runs an action under load, except with the {@code async} strategy, where losing the master
+     * may lose any in-flight send.
+     */
     private void underLoadUnlessAsync(Executable action) throws Throwable {
         if (strategy.equals("async")) {
             action.execute();
@@ -174,7 +179,7 @@ final class RandomOperations {
     }
 
     private void removeReplica() throws IOException {
-        NodeId node = choose(brokers.there().stream().sorted());
+        NodeId node = choose(brokers.reachableNodes().stream().sorted());
         members.remove(node);
         operator.removeReplica(node);
     }
@@ -197,7 +202,7 @@ final class RandomOperations {
             case STOP -> brokers.stop(node);
             case PARTITION -> {
                 brokers.cut(node);
-                brokers.endLease(node, 0);
+                brokers.expireLease(node, 0);
             }
         }
     }
@@ -208,7 +213,7 @@ final class RandomOperations {
         brokers.wipe(node);
     }
 
-    private void bringBack() {
+    private void recoverAbsentNode() {
         NodeId node = note(Objects.requireNonNull(absent));
         absent = null;
         if (isAbsentRunning) {
@@ -219,7 +224,7 @@ final class RandomOperations {
     }
 
     private void killAll() throws IOException {
-        Set<NodeId> nodes = new TreeSet<>(brokers.there());
+        Set<NodeId> nodes = new TreeSet<>(brokers.reachableNodes());
         for (NodeId node : nodes) {
             brokers.kill(node);
         }
@@ -231,7 +236,7 @@ final class RandomOperations {
         brokers.kill(candidate);
         NodeId master = brokers.awaitSettled();
         sendAtRisk(master);
-        Set<NodeId> others = new TreeSet<>(brokers.there());
+        Set<NodeId> others = new TreeSet<>(brokers.reachableNodes());
         for (NodeId node : others) {
             brokers.kill(node);
         }
@@ -257,7 +262,10 @@ final class RandomOperations {
         }
     }
 
-    /** Afterwards an absent or new member cannot catch up from the log and has to be rebuilt. */
+    /**
+     * Makes retention delete all existing segments, so that an absent or new member cannot catch up
+     * from the log and must be rebuilt.
+     */
     private void expireOldSegments() throws Exception {
         NodeId master = brokers.awaitSettled();
         brokers.await("a segment", () -> !brokers.segments(master).isEmpty());
@@ -283,7 +291,8 @@ final class RandomOperations {
 
     private NodeId slave() {
         NodeId master = brokers.awaitSettled();
-        return choose(brokers.there().stream().filter(node -> !node.equals(master)).sorted());
+        return choose(
+                brokers.reachableNodes().stream().filter(node -> !node.equals(master)).sorted());
     }
 
     private <T> T choose(Stream<T> options) {

@@ -10,8 +10,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Runs {@link RandomOperations}. {@code -Doperations.seeds=3,7} selects seeds and {@code
- * -Doperations.steps} their length.
+ * Runs {@link RandomOperations}. {@code -Doperations.seeds=3,7} selects the seeds, and {@code
+ * -Doperations.steps} sets the number of steps per seed.
  */
 @Tag("simulation")
 class RandomOperationsTest {
@@ -19,7 +19,8 @@ class RandomOperationsTest {
     private static final int STEPS = Integer.getInteger("operations.steps", IS_FULL ? 12 : 4);
 
     /**
-     * Begins with an unclean election, a change to raft, a new replica and the old master's return.
+     * The seed for the default short run. Its steps are an unclean election, a change to {@code
+     * raft}, adding a replica, and the old master rejoining.
      */
     private static final long SHORT_SEED = 4;
 

@@ -30,12 +30,18 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Asks one broker, whatever it is, and tries nothing again. */
+/**
+ * A low-level remoting client that sends requests to one server, regardless of that server's role,
+ * and never retries.
+ */
 public final class RawClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 180_000;
 
-    /** Nothing is there yet, or any more: it may have been trimmed a moment ago. */
-    private static final Set<Integer> ENDS =
+    /**
+     * The pull response codes that mean no message exists at the offset, because it has not been
+     * written yet or has just been trimmed.
+     */
+    private static final Set<Integer> NO_MESSAGE_CODES =
             Set.of(
                     ResponseCode.PULL_NOT_FOUND,
                     ResponseCode.PULL_OFFSET_MOVED,
@@ -68,13 +74,18 @@ public final class RawClient implements AutoCloseable {
         }
     }
 
-    /** The answer to a send to queue 0, for the master alone; it has no body. */
+    /**
+     * Sends a message to queue 0, marked as for the master only, and returns the response with its
+     * body already released.
+     */
     public RemotingCommand send(String topic, String body) throws Exception {
         return send(topic, body, "");
     }
 
     /**
-     * @param id by which the client would know the message
+     * Sends a message with a client-assigned id.
+     *
+     * @param id the value of the message's {@code UNIQ_KEY} property
      */
     RemotingCommand sendWithId(String topic, String body, String id) throws Exception {
         return send(topic, body, "UNIQ_KEY" + (char) 1 + id + (char) 2);
@@ -86,7 +97,7 @@ public final class RawClient implements AutoCloseable {
 
     RemotingCommand send(String topic, byte[] body, String properties, boolean isBatch)
             throws Exception {
-        RemotingCommand answer =
+        RemotingCommand response =
                 call(
                         RemotingCommand.request(RequestCode.SEND_MESSAGE_V2)
                                 .withRemark(SendRequestHeader.FOR_MASTER)
@@ -102,30 +113,34 @@ public final class RawClient implements AutoCloseable {
                                 .add("j", 0)
                                 .add("m", isBatch)
                                 .withBody(body));
-        answer.release();
-        return answer;
+        response.release();
+        return response;
     }
 
-    static long offset(RemotingCommand answer) {
-        return Long.parseLong(answer.requiredText("queueOffset"));
+    static long offset(RemotingCommand response) {
+        return Long.parseLong(response.requiredText("queueOffset"));
     }
 
-    /** The bodies of all messages of queue 0 from an offset on. */
+    /** Returns the bodies of all messages in queue 0, starting at the given offset. */
     List<String> pull(String topic, long from) throws Exception {
         return new ArrayList<>(read(topic, from).values());
     }
 
-    /** The bodies of queue 0 by offset, from an offset on and across offset gaps. */
+    /**
+     * Returns the message bodies in queue 0 keyed by offset, starting at the given offset and
+     * skipping offset gaps.
+     */
     public NavigableMap<Long, String> read(String topic, long from) throws Exception {
         NavigableMap<Long, String> bodies = new TreeMap<>();
         long offset = from;
         while (true) {
-            RemotingCommand answer = call(pullRequest(topic, offset));
-            ByteBuffer in = ByteBuffer.wrap(answer.bodyBytes());
-            answer.release();
+            RemotingCommand response = call(pullRequest(topic, offset));
+            ByteBuffer in = ByteBuffer.wrap(response.bodyBytes());
+            response.release();
             assertTrue(
-                    answer.code() == ResponseCode.SUCCESS || ENDS.contains(answer.code()),
-                    ResponseCode.describe(answer.code()));
+                    response.code() == ResponseCode.SUCCESS
+                            || NO_MESSAGE_CODES.contains(response.code()),
+                    ResponseCode.describe(response.code()));
             for (int at = 0; at < in.limit(); ) {
                 StoredMessage message = new StoredMessage().wrap(in, at);
                 bodies.put(
@@ -133,7 +148,7 @@ public final class RawClient implements AutoCloseable {
                         StandardCharsets.UTF_8.decode(message.body()).toString());
                 at += message.totalSize();
             }
-            long next = Long.parseLong(answer.requiredText("nextBeginOffset"));
+            long next = Long.parseLong(response.requiredText("nextBeginOffset"));
             if (next <= offset) {
                 return bodies;
             }
@@ -156,31 +171,33 @@ public final class RawClient implements AutoCloseable {
         call(RemotingCommand.request(RequestCode.DELETE_EXPIRED_COMMITLOG)).release();
     }
 
-    /** Of queue 0: the first that is not trimmed. */
+    /** Returns the first offset of queue 0 that has not been trimmed. */
     long minOffset(String topic) throws Exception {
-        RemotingCommand answer =
+        RemotingCommand response =
                 call(
                         RemotingCommand.request(RequestCode.GET_MIN_OFFSET)
                                 .add("topic", topic)
                                 .add("queueId", 0));
-        answer.release();
-        return Long.parseLong(answer.requiredText("offset"));
+        response.release();
+        return Long.parseLong(response.requiredText("offset"));
     }
 
-    /** What it says of its group's replicas, as JSON. */
-    String replication() throws Exception {
-        RemotingCommand answer = call(RemotingCommand.request(RequestCode.GET_BROKER_HA_STATUS));
-        String status = new String(answer.bodyBytes(), StandardCharsets.UTF_8);
-        answer.release();
+    /** Returns the broker's replication status as JSON. */
+    String replicationStatus() throws Exception {
+        RemotingCommand response = call(RemotingCommand.request(RequestCode.GET_BROKER_HA_STATUS));
+        String status = new String(response.bodyBytes(), StandardCharsets.UTF_8);
+        response.release();
         return status;
     }
 
-    /** What the replica's state amounts to; empty while it changes. */
+    /**
+     * Returns the digest of the replica's state, or an empty string while the state is changing.
+     */
     String stateDigest() throws Exception {
         return runtime().getOrDefault("waystation.stateDigest", "");
     }
 
-    /** The nodes that this replica's alarms report as diverged. */
+    /** Returns the nodes that this replica's alarms report as diverged. */
     Set<NodeId> diverged() throws Exception {
         return alarms().stream()
                 .filter(alarm -> alarm.kind().equals(ReplicaVerifier.ALARM))
@@ -210,13 +227,13 @@ public final class RawClient implements AutoCloseable {
     }
 
     private Map<String, String> runtime() throws Exception {
-        RemotingCommand answer =
+        RemotingCommand response =
                 call(
                         RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO)
                                 .add("stateDigest", true));
-        Map<String, String> facts = TextTable.decode(answer.bodyBytes());
-        answer.release();
-        return facts;
+        Map<String, String> info = TextTable.decode(response.bodyBytes());
+        response.release();
+        return info;
     }
 
     static RemotingCommand pullRequest(String topic, long offset) {

@@ -36,7 +36,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** What becomes of the store that a rebuild replaces, and how a retained store is read. */
+/**
+ * Tests whether a store that is replaced by a rebuild is deleted or retained, and how a retained
+ * store is read.
+ */
 @Tag("full")
 @Tag("recovery")
 class RebuiltStoreTest {
@@ -55,16 +58,16 @@ class RebuiltStoreTest {
                 strategy.equals("raft")
                         ? new ThreeBrokers(directory, ReplicatedBrokersTest::raft, SHORT)
                         : new ThreeBrokers(directory, SyncStrategy::new, SHORT)) {
-            brokers.want(ThreeBrokers.NODES);
+            brokers.setDesiredMembers(ThreeBrokers.NODES);
             new GroupOperator(brokers).send(TOPIC, "before", 10);
             brokers.awaitEqual();
             NodeId behind = brokers.awaitSettled();
             brokers.kill(behind);
-            outrunRetention(brokers);
+            sendUntilSegmentsExpire(brokers);
 
             awaitRebuild(brokers, behind);
 
-            assertEquals(List.of(), RetainedStores.beside(brokers.folder(behind)).list());
+            assertEquals(List.of(), RetainedStores.beside(brokers.directory(behind)).list());
         }
     }
 
@@ -82,7 +85,7 @@ class RebuiltStoreTest {
             brokers.start(N2);
             brokers.start(N3);
             operator.electUnclean(N2);
-            outrunRetention(brokers);
+            sendUntilSegmentsExpire(brokers);
 
             awaitRebuild(brokers, N1);
 
@@ -94,7 +97,7 @@ class RebuiltStoreTest {
                         read(brokers, quarantine, "g1.rebuilt-1", 2_100));
                 brokers.await("the alarm", () -> !quarantine.alarms().isEmpty());
                 quarantine.list().forEach(entry -> quarantine.remove(entry.id()));
-                brokers.await("its end", () -> quarantine.alarms().isEmpty());
+                brokers.await("the alarm to clear", () -> quarantine.alarms().isEmpty());
             }
         }
     }
@@ -108,7 +111,7 @@ class RebuiltStoreTest {
                 String delay = "TIMER_DELAY_SEC" + (char) 1 + "3000" + (char) 2;
                 assertEquals(ResponseCode.SUCCESS, client.send(TOPIC, "timer", delay).code());
             }
-            outrunRetention(brokers);
+            sendUntilSegmentsExpire(brokers);
             new GroupOperator(brokers).send(TOPIC, "last", 1);
             brokers.awaitEqual();
             brokers.stop(N3);
@@ -117,10 +120,10 @@ class RebuiltStoreTest {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 channel.write(ByteBuffer.allocate(128 << 10), 64 << 10);
             }
-            RetainedStores.beside(brokers.folder(N3))
+            RetainedStores.beside(brokers.directory(N3))
                     .retain(
                             ThreeBrokers.GROUP,
-                            brokers.folder(N3),
+                            brokers.directory(N3),
                             RetainedStore.Cause.DAMAGED,
                             "zeroed");
 
@@ -141,15 +144,15 @@ class RebuiltStoreTest {
             new GroupOperator(brokers).send(TOPIC, "before", 10);
             brokers.awaitEqual();
             brokers.stop(N3);
-            Path state = brokers.folder(N3).resolve("state/data.mdb");
+            Path state = brokers.directory(N3).resolve("state/data.mdb");
             Files.delete(state);
             if (!damage.equals("deleted")) {
                 Files.write(state, new byte[damage.equals("emptied") ? 0 : 64 << 10]);
             }
-            RetainedStores.beside(brokers.folder(N3))
+            RetainedStores.beside(brokers.directory(N3))
                     .retain(
                             ThreeBrokers.GROUP,
-                            brokers.folder(N3),
+                            brokers.directory(N3),
                             RetainedStore.Cause.DAMAGED,
                             damage);
 
@@ -173,11 +176,14 @@ class RebuiltStoreTest {
         brokers.await("the rebuild", () -> brokers.broker(node) != before);
     }
 
-    /** Sends until retention has deleted all that is stored now. */
-    private static void outrunRetention(ThreeBrokers brokers) throws Exception {
+    /**
+     * Sends messages until retention has deleted all segments that currently exist on the master.
+     */
+    private static void sendUntilSegmentsExpire(ThreeBrokers brokers) throws Exception {
         NodeId master = brokers.awaitSettled();
-        try (Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC, 32 << 10, 5)) {
-            ReplicatedBrokersTest.awaitMore(brokers, sending);
+        try (BackgroundProducer producer =
+                new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC, 32 << 10, 5)) {
+            ReplicatedBrokersTest.awaitMoreSends(brokers, producer);
             brokers.await("a segment", () -> !brokers.segments(master).isEmpty());
             Path newest = brokers.segments(master).getLast();
             brokers.await("retention", () -> Files.notExists(newest));
@@ -186,7 +192,7 @@ class RebuiltStoreTest {
 
     private static NodeQuarantine quarantine(ThreeBrokers brokers, NodeId node) {
         return new NodeQuarantine(
-                brokers.folder(node).resolve("..").normalize(),
+                brokers.directory(node).resolve("..").normalize(),
                 new LmdbGroupStoreProvider(Map.of()),
                 new ThreadEnvironment((_, failure) -> failure.printStackTrace()));
     }

@@ -34,8 +34,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Replicas of one group, with clients that send while masters go and come. Tests of {@code raft}
- * cannot run concurrently with each other: SOFAJRaft allows one member of a name in a process.
+ * Tests the replicas of one group while clients send and masters fail and restart. The {@code raft}
+ * tests cannot run concurrently with each other, because SOFAJRaft allows only one member with a
+ * given name per process.
  */
 class ReplicatedBrokersTest {
     private static final String TOPIC = "T";
@@ -44,132 +45,147 @@ class ReplicatedBrokersTest {
                     ResponseCode.SERVICE_NOT_AVAILABLE,
                     ResponseCode.SYSTEM_BUSY,
                     ResponseCode.SYSTEM_ERROR);
-    private static final int SOME = 100;
+    private static final int SENDS_PER_PHASE = 100;
     private static final int LARGE_BYTES = 64 << 10;
     private static final int PAUSE_MS = 10;
 
-    /** Of a lease, for a master that is cut off. */
-    private static final long LEFT_MS = 500;
+    /** The time after which the lease of a partitioned master expires. */
+    private static final long LEASE_REMAINING_MS = 500;
 
     private static final long RETAINED_BYTES = 8 << 20;
-    private static final int LONE_SENDS_MAX = 100_000;
+    private static final int PARTITIONED_SENDS_MAX = 100_000;
 
-    private final Path folder;
+    private final Path directory;
 
-    ReplicatedBrokersTest(@TempDir Path folder) {
-        this.folder = folder;
+    ReplicatedBrokersTest(@TempDir Path directory) {
+        this.directory = directory;
     }
 
     @Test
-    void anotherTakesOverFromAMasterThatIsKilled() throws Exception {
-        try (ThreeBrokers brokers = new ThreeBrokers(folder, SyncStrategy::new)) {
+    void failsOverWhenMasterIsKilled() throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
             NodeId first = brokers.awaitSettled();
-            Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC);
-            try (sending) {
-                awaitMore(brokers, sending);
+            BackgroundProducer producer =
+                    new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC);
+            try (producer) {
+                awaitMoreSends(brokers, producer);
                 brokers.kill(first);
                 NodeId second = brokers.awaitSettled();
                 assertNotEquals(first, second);
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
                 brokers.start(first);
                 brokers.awaitInSync();
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
             }
-            assertNothingLost(brokers, sending);
+            assertNothingLost(brokers, producer);
         }
     }
 
     @Test
-    void raftElectsAnotherWithoutTheController() throws Exception {
-        try (ThreeBrokers brokers = new ThreeBrokers(folder, ReplicatedBrokersTest::raft)) {
+    void raftElectsNewMasterWithoutController() throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, ReplicatedBrokersTest::raft)) {
             NodeId first = brokers.awaitSettled();
-            Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC);
-            try (sending) {
-                awaitMore(brokers, sending);
-                // It goes on for a while, and must acknowledge nothing meanwhile.
+            BackgroundProducer producer =
+                    new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC);
+            try (producer) {
+                awaitMoreSends(brokers, producer);
+                // The partitioned master keeps running for a while and must not acknowledge any
+                // send during that time.
                 brokers.cut(first);
                 assertNotEquals(first, brokers.awaitSettled());
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
                 brokers.kill(first);
                 brokers.start(first);
                 brokers.awaitSettled();
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
             }
-            assertNothingLost(brokers, sending);
-            awaitShowsWhoFollows(brokers);
+            assertNothingLost(brokers, producer);
+            awaitReplicationStatus(brokers);
         }
     }
 
     @Test
-    void raftGetsAnotherMemberAndLosesItsMasterWhileSendsGoOn() throws Exception {
-        try (ThreeBrokers brokers = new ThreeBrokers(folder, ReplicatedBrokersTest::raft)) {
+    void raftAddsMemberAndRemovesMasterUnderLoad() throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, ReplicatedBrokersTest::raft)) {
             brokers.awaitSettled();
-            Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC);
-            try (sending) {
-                awaitMore(brokers, sending);
+            BackgroundProducer producer =
+                    new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC);
+            try (producer) {
+                awaitMoreSends(brokers, producer);
                 List<NodeId> four = new ArrayList<>(ThreeBrokers.NODES);
                 four.add(ThreeBrokers.FOURTH);
-                brokers.want(four);
+                brokers.setDesiredMembers(four);
                 brokers.start(ThreeBrokers.FOURTH);
                 brokers.awaitMembers();
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
 
                 NodeId leaving = brokers.awaitSettled();
                 four.remove(leaving);
-                brokers.want(four);
+                brokers.setDesiredMembers(four);
                 brokers.awaitMembers();
                 brokers.stop(leaving);
                 brokers.awaitSettled();
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
             }
-            assertNothingLost(brokers, sending);
+            assertNothingLost(brokers, producer);
         }
     }
 
-    /** One without a disk, then one that was away for too long. */
+    /**
+     * Rebuilds a replica that lost its disk, and then a replica that was offline for longer than
+     * the retention allows.
+     */
     @Test
-    void raftRebuildsReplicasThatTheLogCannotBringUpToDateWhileSendsGoOn() throws Exception {
+    void raftRebuildsReplicasBehindRetentionUnderLoad() throws Exception {
         GroupSetup.Retention retention = new GroupSetup.Retention(0, RETAINED_BYTES, 100);
         try (ThreeBrokers brokers =
-                new ThreeBrokers(folder, ReplicatedBrokersTest::raft, retention)) {
-            brokers.want(ThreeBrokers.NODES);
+                new ThreeBrokers(directory, ReplicatedBrokersTest::raft, retention)) {
+            brokers.setDesiredMembers(ThreeBrokers.NODES);
             NodeId lost = killFollower(brokers);
             brokers.wipe(lost);
             awaitRebuilt(brokers, lost);
             awaitRebuilt(brokers, killFollower(brokers));
-            // So few that the log reaches back to the first of them all the time.
-            Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
-            try (sending) {
-                awaitMore(brokers, sending);
+            // The send rate is low enough that retention never deletes any of these messages.
+            BackgroundProducer producer =
+                    new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
+            try (producer) {
+                awaitMoreSends(brokers, producer);
                 brokers.kill(brokers.awaitSettled());
                 brokers.awaitSettled();
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
             }
-            assertNothingLost(brokers, sending);
+            assertNothingLost(brokers, producer);
         }
     }
 
     private static NodeId killFollower(ThreeBrokers brokers) throws Exception {
         NodeId master = brokers.awaitSettled();
         NodeId killed =
-                brokers.there().stream().filter(node -> !node.equals(master)).findAny().get();
+                brokers.reachableNodes().stream()
+                        .filter(node -> !node.equals(master))
+                        .findAny()
+                        .get();
         brokers.kill(killed);
         return killed;
     }
 
-    /** Starts it when the others lack what it needs, under load, and waits until it counts. */
+    /**
+     * Starts a node under load after retention has deleted the log that it needs, and waits until
+     * it is rebuilt and in sync.
+     */
     private static void awaitRebuilt(ThreeBrokers brokers, NodeId node) throws Exception {
         brokers.awaitSettled();
-        sendUntilGone(brokers, List::getLast);
-        Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
-        try (sending) {
-            awaitMore(brokers, sending);
+        sendUntilSegmentIsDeleted(brokers, List::getLast);
+        BackgroundProducer producer =
+                new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
+        try (producer) {
+            awaitMoreSends(brokers, producer);
             Broker before = brokers.start(node);
             brokers.await("other data", () -> brokers.broker(node) != before);
             brokers.awaitSettled();
-            awaitMore(brokers, sending);
+            awaitMoreSends(brokers, producer);
         }
-        assertEquals(List.of(), sending.failed());
+        assertEquals(List.of(), producer.failed());
     }
 
     static ReplicationStrategy raft(NodeTransport transport) {
@@ -177,32 +193,33 @@ class ReplicatedBrokersTest {
                 new SofaRaftGroups(
                         transport,
                         new LmdbGroupStoreProvider(Map.of()),
-                        OneVoter.RECOVERY_WAIT_MS));
+                        SingleVoterController.RECOVERY_WAIT_MS));
     }
 
     @Test
-    void aCleanStopIsAFailoverToo() throws Exception {
-        try (ThreeBrokers brokers = new ThreeBrokers(folder, AsyncStrategy::new)) {
+    void failsOverAfterCleanStop() throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, AsyncStrategy::new)) {
             NodeId first = brokers.awaitSettled();
-            Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC);
-            try (sending) {
-                awaitMore(brokers, sending);
+            BackgroundProducer producer =
+                    new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC);
+            try (producer) {
+                awaitMoreSends(brokers, producer);
                 brokers.stop(first);
                 brokers.awaitSettled();
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
             }
             brokers.start(first);
             brokers.awaitInSync();
             brokers.awaitEqual();
-            assertAllThere(brokers, sending);
+            assertAcknowledgedAreStored(brokers, producer);
         }
     }
 
     @Test
-    void whatOnlyTheOldMasterHadGoesToQuarantine() throws Exception {
-        try (ThreeBrokers brokers = new ThreeBrokers(folder, AsyncStrategy::new)) {
+    void quarantinesUnreplicatedMessagesOfOldMaster() throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, AsyncStrategy::new)) {
             NodeId first = brokers.awaitSettled();
-            int alone = sendAlone(brokers, first);
+            int unreplicated = sendToPartitionedMaster(brokers, first);
 
             NodeId second = brokers.awaitSettled();
             assertNotEquals(first, second);
@@ -216,8 +233,9 @@ class ReplicatedBrokersTest {
             List<QuarantinedTail> kept = brokers.quarantine(first).list();
             assertEquals(1, kept.size());
             long messages = kept.getFirst().messages();
-            // What was refused at the end was written, too.
-            assertTrue(messages >= alone, messages + " messages of " + alone);
+            // The quarantine may hold more messages than were acknowledged, because the last,
+            // refused send may have been written too.
+            assertTrue(messages >= unreplicated, messages + " messages of " + unreplicated);
             try (RawClient client = new RawClient(brokers.broker(first).endpoint())) {
                 assertEquals(List.of("for all", "after"), client.pull(TOPIC, 0));
             }
@@ -226,15 +244,15 @@ class ReplicatedBrokersTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void aMasterThatIsCutOffAcknowledgesNothingAndSaysSo() throws Exception {
-        try (ThreeBrokers brokers = new ThreeBrokers(folder, SyncStrategy::new)) {
+    void partitionedMasterRefusesSendsWithRetryableError() throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
             NodeId first = brokers.awaitSettled();
             brokers.awaitInSync();
             try (RawClient client = new RawClient(brokers.broker(first).endpoint())) {
                 assertEquals(ResponseCode.SUCCESS, client.send(TOPIC, "for all").code());
                 brokers.awaitEqual();
                 brokers.cut(first);
-                brokers.endLease(first, LEFT_MS);
+                brokers.expireLease(first, LEASE_REMAINING_MS);
                 for (int i = 0; i < 10; i++) {
                     int code = client.send(TOPIC, "alone " + i).code();
                     assertTrue(RETRYABLE.contains(code), ResponseCode.describe(code));
@@ -251,8 +269,8 @@ class ReplicatedBrokersTest {
     }
 
     @Test
-    void aSlaveIsReadFromAndSendsWritersAway() throws Exception {
-        try (ThreeBrokers brokers = new ThreeBrokers(folder, SyncStrategy::new)) {
+    void slaveServesReadsAndRefusesWrites() throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
             NodeId master = brokers.awaitSettled();
             brokers.awaitInSync();
             try (RawClient client = new RawClient(brokers.broker(master).endpoint())) {
@@ -270,17 +288,18 @@ class ReplicatedBrokersTest {
                     }
                 }
             }
-            awaitShowsWhoFollows(brokers);
+            awaitReplicationStatus(brokers);
         }
     }
 
     /**
-     * What tools are told by replicas whose logs are the same; soon, since a replica that has heard
-     * nothing for a moment looks for its master once more.
+     * Waits until the replication status of every replica shows the master and its slaves at the
+     * same log position. Waiting is needed because a slave that briefly receives nothing looks up
+     * its master again.
      */
-    private static void awaitShowsWhoFollows(ThreeBrokers brokers) {
+    private static void awaitReplicationStatus(ThreeBrokers brokers) {
         brokers.await(
-                "replicas that tell who follows",
+                "the replication status of all replicas",
                 () -> {
                     NodeId master = brokers.awaitSettled();
                     return showsFollowers(brokers, master) && showsMaster(brokers, master);
@@ -318,13 +337,13 @@ class ReplicatedBrokersTest {
 
     private static String replication(ThreeBrokers brokers, NodeId node) throws Exception {
         try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
-            return client.replication();
+            return client.replicationStatus();
         }
     }
 
     @Test
-    void aSendThatIsRepeatedAfterAnElectionHasItsFirstResult() throws Exception {
-        try (ThreeBrokers brokers = new ThreeBrokers(folder, SyncStrategy::new)) {
+    void sendRetriedAfterElectionReturnsOriginalResult() throws Exception {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
             NodeId first = brokers.awaitSettled();
             brokers.awaitInSync();
             try (RawClient client = new RawClient(brokers.broker(first).endpoint())) {
@@ -334,9 +353,9 @@ class ReplicatedBrokersTest {
             brokers.kill(first);
             NodeId second = brokers.awaitSettled();
             try (RawClient client = new RawClient(brokers.broker(second).endpoint())) {
-                RemotingCommand again = client.sendWithId(TOPIC, "two", "id-2");
-                assertEquals(ResponseCode.SUCCESS, again.code(), again.remark());
-                assertEquals(1, RawClient.offset(again));
+                RemotingCommand retry = client.sendWithId(TOPIC, "two", "id-2");
+                assertEquals(ResponseCode.SUCCESS, retry.code(), retry.remark());
+                assertEquals(1, RawClient.offset(retry));
                 assertEquals(2, RawClient.offset(client.sendWithId(TOPIC, "three", "id-3")));
                 assertEquals(List.of("one", "two", "three"), client.pull(TOPIC, 0));
             }
@@ -345,10 +364,9 @@ class ReplicatedBrokersTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void aReplicaWithAnEmptyDiskIsRebuiltWhenTheLogDoesNotReachBackWhileSendsGoOn()
-            throws Exception {
+    void rebuildsEmptyReplicaBehindRetentionUnderLoad() throws Exception {
         GroupSetup.Retention retention = new GroupSetup.Retention(0, RETAINED_BYTES, 100);
-        try (ThreeBrokers brokers = new ThreeBrokers(folder, SyncStrategy::new, retention)) {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new, retention)) {
             NodeId first = brokers.awaitSettled();
             brokers.awaitInSync();
             NodeId lost =
@@ -356,116 +374,137 @@ class ReplicatedBrokersTest {
             brokers.kill(lost);
             brokers.wipe(lost);
             brokers.awaitSettled();
-            sendUntilTheStartIsGone(brokers);
-            // So few that the log reaches back to the first of them all the time.
-            Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
-            try (sending) {
-                awaitMore(brokers, sending);
+            sendUntilOldestSegmentIsDeleted(brokers);
+            // The send rate is low enough that retention never deletes any of these messages.
+            BackgroundProducer producer =
+                    new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
+            try (producer) {
+                awaitMoreSends(brokers, producer);
                 Broker before = brokers.start(lost);
                 brokers.await("other data", () -> brokers.broker(lost) != before);
                 brokers.awaitInSync();
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
                 brokers.kill(brokers.awaitSettled());
                 brokers.awaitSettled();
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
             }
-            assertNothingLost(brokers, sending);
+            assertNothingLost(brokers, producer);
         }
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void whatOnlyTheOldMasterHadGoesToQuarantineBeforeItIsRebuilt() throws Exception {
+    void quarantinesUnreplicatedMessagesBeforeRebuildingOldMaster() throws Exception {
         GroupSetup.Retention retention = new GroupSetup.Retention(0, RETAINED_BYTES, 100);
-        try (ThreeBrokers brokers = new ThreeBrokers(folder, AsyncStrategy::new, retention)) {
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, AsyncStrategy::new, retention)) {
             NodeId first = brokers.awaitSettled();
-            int alone = sendAlone(brokers, first);
+            int unreplicated = sendToPartitionedMaster(brokers, first);
             assertNotEquals(first, brokers.awaitSettled());
-            sendUntilTheStartIsGone(brokers);
+            sendUntilOldestSegmentIsDeleted(brokers);
             Broker before = brokers.broker(first);
             brokers.heal(first);
             brokers.await("other data", () -> brokers.broker(first) != before);
             brokers.awaitInSync();
             brokers.awaitEqual();
             long messages = brokers.quarantined(first);
-            assertTrue(messages >= alone, messages + " messages of " + alone);
+            assertTrue(messages >= unreplicated, messages + " messages of " + unreplicated);
         }
     }
 
-    /** One message for all, then more to a master that is cut off; how many it acknowledges. */
-    static int sendAlone(ThreeBrokers brokers, NodeId first) throws Exception {
-        int alone = 0;
+    /**
+     * Replicates one message to all replicas, then partitions the master and sends to it until it
+     * refuses. Returns the number of sends that the partitioned master acknowledged.
+     */
+    static int sendToPartitionedMaster(ThreeBrokers brokers, NodeId first) throws Exception {
+        int unreplicated = 0;
         try (RawClient client = new RawClient(brokers.broker(first).endpoint())) {
             assertEquals(ResponseCode.SUCCESS, client.send(TOPIC, "for all").code());
             brokers.awaitInSync();
             brokers.awaitEqual();
 
             brokers.cut(first);
-            RemotingCommand answer = client.send(TOPIC, "alone 0");
-            while (answer.code() == ResponseCode.SUCCESS && alone < LONE_SENDS_MAX) {
-                alone++;
-                if (alone == SOME) {
-                    brokers.endLease(first, 0);
+            RemotingCommand response = client.send(TOPIC, "alone 0");
+            while (response.code() == ResponseCode.SUCCESS
+                    && unreplicated < PARTITIONED_SENDS_MAX) {
+                unreplicated++;
+                if (unreplicated == SENDS_PER_PHASE) {
+                    brokers.expireLease(first, 0);
                 }
-                answer = client.send(TOPIC, "alone " + alone);
+                response = client.send(TOPIC, "alone " + unreplicated);
             }
-            assertTrue(RETRYABLE.contains(answer.code()), answer.remark());
+            assertTrue(RETRYABLE.contains(response.code()), response.remark());
         }
-        assertTrue(alone >= SOME, "it acknowledges while its lease holds");
-        return alone;
+        assertTrue(
+                unreplicated >= SENDS_PER_PHASE,
+                "the master acknowledges while its lease is valid");
+        return unreplicated;
     }
 
-    /** The oldest part of the log is no longer on the disk of any replica that can be reached. */
-    private static void sendUntilTheStartIsGone(ThreeBrokers brokers) throws Exception {
-        sendUntilGone(brokers, List::getFirst);
+    /** Sends messages until retention has deleted the oldest segment on every reachable replica. */
+    private static void sendUntilOldestSegmentIsDeleted(ThreeBrokers brokers) throws Exception {
+        sendUntilSegmentIsDeleted(brokers, List::getFirst);
     }
 
-    /** A part of those that there are now. */
-    private static void sendUntilGone(ThreeBrokers brokers, Function<List<Path>, Path> part)
-            throws Exception {
+    /**
+     * Sends messages until retention has deleted, on every reachable replica, the existing segment
+     * that {@code selector} selects.
+     */
+    private static void sendUntilSegmentIsDeleted(
+            ThreeBrokers brokers, Function<List<Path>, Path> selector) throws Exception {
         // Retention runs every few seconds; sending faster would only fill the disk meanwhile.
-        try (Sending sending =
-                new Sending(brokers.nameServer.endpoint(), TOPIC, LARGE_BYTES, PAUSE_MS)) {
-            awaitMore(brokers, sending);
-            Set<Path> going = new HashSet<>();
-            for (NodeId node : brokers.there()) {
+        try (BackgroundProducer producer =
+                new BackgroundProducer(
+                        brokers.nameServer.endpoint(), TOPIC, LARGE_BYTES, PAUSE_MS)) {
+            awaitMoreSends(brokers, producer);
+            Set<Path> expiring = new HashSet<>();
+            for (NodeId node : brokers.reachableNodes()) {
                 brokers.await("a segment", () -> !brokers.segments(node).isEmpty());
-                going.add(part.apply(brokers.segments(node)));
+                expiring.add(selector.apply(brokers.segments(node)));
             }
-            brokers.await(going + " to go", () -> going.stream().noneMatch(Files::exists));
+            brokers.await(
+                    expiring + " to be deleted", () -> expiring.stream().noneMatch(Files::exists));
         }
     }
 
-    static void awaitMore(ThreeBrokers brokers, Sending sending) {
-        int before = sending.acknowledged().size();
+    static void awaitMoreSends(ThreeBrokers brokers, BackgroundProducer producer) {
+        int before = producer.acknowledged().size();
         brokers.await(
-                SOME + " more acknowledged sends",
-                () -> sending.acknowledged().size() >= before + SOME);
+                SENDS_PER_PHASE + " more acknowledged sends",
+                () -> producer.acknowledged().size() >= before + SENDS_PER_PHASE);
     }
 
-    /** No send failed for good, and all replicas have what was acknowledged, and the same. */
-    static void assertNothingLost(ThreeBrokers brokers, Sending sending) throws Exception {
-        assertEquals(List.of(), sending.failed());
+    /**
+     * Asserts that no send failed permanently, that the replicas are identical, and that they hold
+     * every acknowledged message.
+     */
+    static void assertNothingLost(ThreeBrokers brokers, BackgroundProducer producer)
+            throws Exception {
+        assertEquals(List.of(), producer.failed());
         brokers.awaitEqual();
-        assertAllThere(brokers, sending);
+        assertAcknowledgedAreStored(brokers, producer);
     }
 
-    /** Every replica that can be reached has what was acknowledged where it was said to be. */
-    static void assertAllThere(ThreeBrokers brokers, Sending sending) throws Exception {
-        for (NodeId node : brokers.there()) {
+    /**
+     * Asserts that every reachable replica has every acknowledged message at its acknowledged
+     * offset.
+     */
+    static void assertAcknowledgedAreStored(ThreeBrokers brokers, BackgroundProducer producer)
+            throws Exception {
+        for (NodeId node : brokers.reachableNodes()) {
             try (RawClient client = new RawClient(brokers.broker(node).endpoint())) {
                 long from;
                 List<String> bodies;
                 do {
                     from = client.minOffset(TOPIC);
                     bodies = client.pull(TOPIC, from);
-                    // What is trimmed goes at any time.
+                    // Retention may trim the log at any time, so the read is repeated if the
+                    // minimum offset moved.
                 } while (client.minOffset(TOPIC) != from);
                 List<String> stored = new ArrayList<>();
                 for (int i = 0; i < bodies.size(); i++) {
                     stored.add(bodies.get(i) + " at " + (from + i));
                 }
-                List<String> lost = new ArrayList<>(sending.acknowledged());
+                List<String> lost = new ArrayList<>(producer.acknowledged());
                 lost.removeAll(new HashSet<>(stored));
                 assertEquals(List.of(), lost, "lost on " + node);
             }

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/** Which sends a new master treats as retries of a message that is already stored. */
+/** Tests which sends a new master treats as retries of a message that is already stored. */
 class ResendTest {
     private static final String TOPIC = "T";
 
@@ -85,7 +85,10 @@ class ResendTest {
             brokers.kill(brokers.awaitSettled());
             NodeId master = brokers.awaitSettled();
             NodeId slave =
-                    brokers.there().stream().filter(node -> !node.equals(master)).findAny().get();
+                    brokers.reachableNodes().stream()
+                            .filter(node -> !node.equals(master))
+                            .findAny()
+                            .get();
             brokers.cut(slave);
             try (RawClient client = connect(brokers)) {
                 int refusal = client.send(TOPIC, "new").code();

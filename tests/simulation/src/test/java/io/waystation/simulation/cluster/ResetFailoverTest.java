@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 
-/** An offset reset reaches a consumer whose next pull goes to another master. */
+/** Tests that an offset reset reaches a consumer whose next pull goes to a new master. */
 @Tag("full")
 @Tag("simulation")
 final class ResetFailoverTest {

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Backups of a replicated group, restored into a new cluster. */
+/** Tests restoring backups of a replicated group into a new cluster. */
 class RestoredGroupTest {
     private static final String TOPIC = "T";
     private static final NodeId N3 = ThreeBrokers.NODES.getLast();
@@ -107,7 +107,7 @@ class RestoredGroupTest {
             send(old);
             old.awaitEqual();
         }
-        // A slave that has stored every frame, but has not learned that any is committed.
+        // This builds a slave that has stored every frame but has not seen any of them committed.
         LmdbGroupStoreProvider stores =
                 new LmdbGroupStoreProvider(Map.of("store.state.bytesMax", 64L << 20));
         Path source =

@@ -22,7 +22,10 @@ import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The count of deleted unread messages is exact on real stores, and follows a failover. */
+/**
+ * Tests that the count of unconsumed messages deleted by retention is exact on real stores and
+ * survives a failover.
+ */
 @Tag("full")
 @Tag("simulation")
 final class RetentionFailoverTest {
@@ -38,7 +41,7 @@ final class RetentionFailoverTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void theNextMasterKnowsTheCount(
+    void countSurvivesFailover(
             Function<NodeTransport, ReplicationStrategy> strategy, @TempDir Path directory)
             throws Exception {
         GroupSetup.Retention rules =

@@ -35,8 +35,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The disk of n1 returns with an older copy of its data. */
-@SuppressWarnings("NullAway.Init") // Each test begins with start().
+/** Tests recovery after the disk of node n1 is rolled back to an older copy of its data. */
+@SuppressWarnings("NullAway.Init") // Each test initializes the fields by calling start().
 class RolledBackDiskTest {
     private static final String TOPIC = "T";
     private static final NodeId N1 = ThreeBrokers.NODES.get(0);
@@ -46,7 +46,7 @@ class RolledBackDiskTest {
     private static final long LONG_WAIT_MS = TimeUnit.HOURS.toMillis(1);
     private static final long SHORT_WAIT_MS = 500;
 
-    /** Longer than an election takes under any strategy. */
+    /** An upper bound on the duration of an election under any strategy. */
     private static final long ELECTION_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final Map<Long, String> inCopy = new TreeMap<>();
@@ -148,12 +148,12 @@ class RolledBackDiskTest {
         assertAllHave(all);
         for (NodeId node : ThreeBrokers.NODES) {
             assertEquals(0, brokers.quarantined(node));
-            assertEquals(List.of(), RetainedStores.beside(brokers.folder(node)).list());
+            assertEquals(List.of(), RetainedStores.beside(brokers.directory(node)).list());
         }
     }
 
     @Test
-    void aLoneInSyncReplicaYieldsToALongerLogWithoutARebuild() throws Exception {
+    void soleInSyncReplicaYieldsToLongerLogWithoutRebuild() throws Exception {
         start("async", LONG_WAIT_MS);
         send("after the copy");
         brokers.kill(N2);
@@ -171,7 +171,7 @@ class RolledBackDiskTest {
         assertTrue(rolledBack == brokers.broker(N1), "n1 was rebuilt");
     }
 
-    /** Sends to a group whose master is n1, and copies n1's data. */
+    /** Starts a group, sends messages, saves a copy of n1's data, and makes n1 the master. */
     private void start(String strategy, long waitMs) throws IOException {
         brokers = new ThreeBrokers(directory, transport -> strategy(strategy, transport, waitMs));
         operator = new GroupOperator(brokers);
@@ -179,7 +179,7 @@ class RolledBackDiskTest {
         send("in the copy");
         inCopy.putAll(all);
         brokers.stop(N1);
-        copy(brokers.folder(N1), directory.resolve("copy"));
+        copy(brokers.directory(N1), directory.resolve("copy"));
         brokers.start(N1);
         operator.handOver(N1);
     }
@@ -200,11 +200,14 @@ class RolledBackDiskTest {
         brokers.awaitEqual();
     }
 
-    /** Afterwards all nodes are down, and only n3 has every message. */
+    /**
+     * Sends messages while n2 is down, then kills the other nodes and rolls back n1. Afterwards
+     * only n3 has every message.
+     */
     private void sendWithoutN2AndRollBack() throws IOException {
         brokers.kill(N2);
         send("after the copy");
-        // At once, so that the in-sync set stays as it is.
+        // Node n3 is disconnected before n1 is killed, so that the in-sync set does not change.
         brokers.controller().cut(N3);
         brokers.kill(N1);
         brokers.kill(N3);
@@ -213,7 +216,7 @@ class RolledBackDiskTest {
 
     private void rollBack() throws IOException {
         brokers.wipe(N1);
-        copy(directory.resolve("copy"), brokers.folder(N1));
+        copy(directory.resolve("copy"), brokers.directory(N1));
     }
 
     private void electWithoutN3() {
@@ -233,7 +236,10 @@ class RolledBackDiskTest {
         }
     }
 
-    /** The term shows an election before the elected replica takes its role. */
+    /**
+     * Asserts that no master is elected for the duration of an election. Also checks the term,
+     * which changes before an elected replica assumes its role.
+     */
     private void assertNoElection(Term term) {
         long sinceNs = System.nanoTime();
         brokers.await(
@@ -241,7 +247,7 @@ class RolledBackDiskTest {
                 () -> {
                     assertEquals(term, brokers.controller().group().term(), "elected without n3");
                     assertFalse(
-                            brokers.there().stream()
+                            brokers.reachableNodes().stream()
                                     .anyMatch(node -> brokers.status(node).role() == Role.MASTER),
                             "a master was elected without n3");
                     return System.nanoTime() - sinceNs > ELECTION_NS;
@@ -250,7 +256,7 @@ class RolledBackDiskTest {
 
     private void assertAllHave(Map<Long, String> expected) throws Exception {
         brokers.awaitEqual();
-        for (NodeId node : brokers.there()) {
+        for (NodeId node : brokers.reachableNodes()) {
             operator.assertStored(node, TOPIC, expected);
         }
     }

@@ -27,7 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A replica whose segment is damaged on the disk is reported and rebuilt from a peer. */
+/**
+ * Tests that the scrubber reports a replica with a corrupt segment, and that the replica is rebuilt
+ * from a peer.
+ */
 class ScrubbedReplicaTest {
     private static final String TOPIC = "T";
     private static final String BODY = "precious";

@@ -32,7 +32,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** What the broker and the link refuse, and how they recover. */
+/**
+ * Tests how the broker and the DR link fence writes and refuse unsafe operations, and how they
+ * recover.
+ */
 class SiteFencingTest {
     private static final GroupName GROUP = LinkedSite.GROUP;
 
@@ -91,7 +94,7 @@ class SiteFencingTest {
     }
 
     @Test
-    void anUnrelatedLogIsReplacedOnlyOnOrderAndIsKept() throws Exception {
+    void unrelatedLogIsReplacedOnlyByReseedAndIsRetained() throws Exception {
         SiteSetup linked = sites.b.setup;
         sites.b.setup = SiteSetup.NONE;
         sites.b.startBrokers();
@@ -178,7 +181,7 @@ class SiteFencingTest {
                 new LinkOptions.Limits(
                         256 << 20, LinkOptions.LagAction.ALARM, 20_000, TwoSites.LEASE_NS);
         sites.start();
-        // Uncompressed, this would take longer than the test waits.
+        // Without compression, mirroring these messages would exceed the test timeout.
         sites.a.send("x".repeat(500_000), 10);
         sites.awaitMirrored();
         long startNs = System.nanoTime();
@@ -274,7 +277,10 @@ class SiteFencingTest {
         assertEquals(ResponseCode.SUCCESS, sites.b.trySend("promoted").code());
     }
 
-    /** The returning primary reaches no voter, so the mirror takes over in the end. */
+    /**
+     * The restarted primary cannot reach the mirror or the witness, so the mirror takes over after
+     * one lease period.
+     */
     @Test
     @Tag("full")
     @Tag("dr")

@@ -30,7 +30,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Switchover, failover and failback, with each strategy at either end. */
+/**
+ * Tests switchover, failover and failback with different replication strategies at the two sites.
+ */
 @Tag("dr")
 class SiteProceduresTest {
     private static final GroupName GROUP = LinkedSite.GROUP;
@@ -88,8 +90,9 @@ class SiteProceduresTest {
             sites.delay(50);
             sites.start();
             sites.a.send("first", 1);
-            // The client knows only site a's name server.
-            Sending load = new Sending(sites.a.nameServer.endpoint(), TwoSites.TOPIC, 0, 10);
+            // The client is configured with site a's name server only.
+            BackgroundProducer load =
+                    new BackgroundProducer(sites.a.nameServer.endpoint(), TwoSites.TOPIC, 0, 10);
             try (load) {
                 for (int round = 0;
                         round < (Boolean.getBoolean("waystation.full") ? 10 : 2);
@@ -114,7 +117,7 @@ class SiteProceduresTest {
         }
     }
 
-    private static void awaitProgress(TwoSites sites, Sending load) {
+    private static void awaitProgress(TwoSites sites, BackgroundProducer load) {
         int before = load.acknowledged().size();
         sites.await("more sends", () -> load.acknowledged().size() >= before + 20);
     }
@@ -163,7 +166,7 @@ class SiteProceduresTest {
             sites.b.stop();
             sites.a.send(body, 30);
             sites.await("a trim", () -> sites.a.minOffset() > 0);
-            assertTrue(sites.a.minOffset() <= 3, "what the mirror lacks is kept");
+            assertTrue(sites.a.minOffset() <= 3, "unmirrored messages are retained");
 
             SiteSetup linked = sites.a.setup;
             sites.a.stop();

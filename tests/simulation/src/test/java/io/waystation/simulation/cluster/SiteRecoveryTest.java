@@ -25,7 +25,9 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Linked sites under lag, isolation, mixed versions, strategy changes and unclean elections. */
+/**
+ * Tests linked sites under lag, partitions, mixed versions, strategy changes and unclean elections.
+ */
 class SiteRecoveryTest {
     private static final GroupName GROUP = LinkedSite.GROUP;
 

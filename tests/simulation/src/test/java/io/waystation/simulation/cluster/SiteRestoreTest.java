@@ -30,7 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A linked site returns with an earlier state, from a backup or on rolled-back disks. */
+/**
+ * Tests a linked site that restarts with an older state, from a backup or from rolled-back disks.
+ */
 class SiteRestoreTest {
     private static final GroupName GROUP = LinkedSite.GROUP;
     private static final long GAP = 1L << 44;
@@ -38,15 +40,15 @@ class SiteRestoreTest {
     @TempDir Path directory;
 
     @Test
-    void whatARestoredPrimaryAcknowledgedIsQuarantinedBeforeFinalization() throws Exception {
-        whatARestoredPrimaryAcknowledgedIsQuarantined(2, 0);
+    void quarantinesWritesOfRestoredPrimaryBeforeFinalization() throws Exception {
+        quarantinesWritesOfRestoredPrimary(2, 0);
     }
 
     @ParameterizedTest
     @CsvSource({"3,0", "2," + GAP, "3," + GAP})
     @Tag("full")
     @Tag("dr")
-    void whatARestoredPrimaryAcknowledgedIsQuarantined(int level, long gap) throws Exception {
+    void quarantinesWritesOfRestoredPrimary(int level, long gap) throws Exception {
         try (TwoSites sites = start("single", "single", level)) {
             Map<Long, String> expected = sites.a.send("backed up", 5);
             Backup backup = sites.a.backUp("backup");
@@ -65,8 +67,7 @@ class SiteRestoreTest {
     @CsvSource({"single,sync,2", "raft,single,3"})
     @Tag("full")
     @Tag("dr")
-    void whatARolledBackPrimaryAcknowledgedIsQuarantined(String atA, String atB, int level)
-            throws Exception {
+    void quarantinesWritesOfRolledBackPrimary(String atA, String atB, int level) throws Exception {
         try (TwoSites sites = start(atA, atB, level)) {
             Map<Long, String> expected = sites.a.send("copied", 5);
             sites.awaitMirrored();
@@ -111,7 +112,11 @@ class SiteRestoreTest {
         }
     }
 
-    /** The new messages are as long as the lost ones, so records end at the same positions. */
+    /**
+     * Sends to the restored primary, fails over, and asserts that neither site's messages are lost.
+     * The new messages have the same length as the lost messages, so the records of both logs end
+     * at the same positions.
+     */
     private static void assertFailoverKeepsBothHistories(TwoSites sites, Map<Long, String> expected)
             throws Exception {
         Map<Long, String> second = sites.a.send("again", 30);
@@ -278,7 +283,7 @@ class SiteRestoreTest {
     @Test
     @Tag("full")
     @Tag("dr")
-    void aReseedEndsOneOfTwoPrimariesWithUnrelatedLogs() throws Exception {
+    void reseedDemotesOneOfTwoPrimariesWithUnrelatedLogs() throws Exception {
         try (TwoSites sites = start("single", "single", 3)) {
             Map<Long, String> expected = sites.a.send("kept", 3);
             sites.awaitMirrored();

@@ -27,7 +27,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The last remaining site becomes writable, whatever role it had. */
+/** Tests that the last surviving site can become writable, regardless of its previous role. */
 class SiteTakeoverTest {
     private static final GroupName GROUP = LinkedSite.GROUP;
     private static final GroupName ADDED = new GroupName("g2");
@@ -222,7 +222,9 @@ class SiteTakeoverTest {
         }
     }
 
-    /** An operator has failed over although the primary still runs, behind a cut link. */
+    /**
+     * An operator fails over while the primary is still running but partitioned from the mirror.
+     */
     @Test
     @Tag("full")
     @Tag("dr")
@@ -297,7 +299,8 @@ class SiteTakeoverTest {
             sites.await("a send to the new group", () -> send(primary) == ResponseCode.SUCCESS);
             sites.await("the mirror", () -> isMirrored(primary, mirror));
             sites.a.link().switchover(GROUP, "b");
-            // Restarted, the link at a has not seen b as a primary, and does not take over.
+            // After this restart, site a's link has never seen site b as a primary, so it does not
+            // take over.
             sites.a.stopLinks();
             sites.cut("a", "b");
             sites.a.startLinks();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** A slave's disk report reaches the master's retention. */
+/** Tests that the master's retention reacts to the disk usage reported by a slave. */
 @Tag("full")
 @Tag("simulation")
 final class SlaveDiskTest {

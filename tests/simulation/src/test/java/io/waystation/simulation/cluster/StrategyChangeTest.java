@@ -1,8 +1,8 @@
 package io.waystation.simulation.cluster;
 
 import static io.waystation.simulation.cluster.ReplicatedBrokersTest.assertNothingLost;
-import static io.waystation.simulation.cluster.ReplicatedBrokersTest.awaitMore;
-import static io.waystation.simulation.cluster.ReplicatedBrokersTest.sendAlone;
+import static io.waystation.simulation.cluster.ReplicatedBrokersTest.awaitMoreSends;
+import static io.waystation.simulation.cluster.ReplicatedBrokersTest.sendToPartitionedMaster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -24,25 +24,31 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Groups whose strategy changes to one that keeps the log in its own way, and back. */
+/**
+ * Tests changing a group's replication strategy to {@code raft}, which manages the log differently,
+ * and back.
+ */
 class StrategyChangeTest {
     private static final String TOPIC = "T";
     private static final int PAUSE_MS = 5;
 
-    /** What a replica writes down from the decision to its first vote. */
+    /**
+     * The number of {@link FailingDisk} steps that a replica performs between the controller's
+     * decision and its first Raft vote.
+     */
     private static final int STEPS_TO_RAFT = 6;
 
     private static final int STEPS_TO_SYNC = 2;
 
-    private final Path folder;
+    private final Path directory;
 
-    StrategyChangeTest(@TempDir Path folder) {
-        this.folder = folder;
+    StrategyChangeTest(@TempDir Path directory) {
+        this.directory = directory;
     }
 
     private ThreeBrokers brokers() {
         return new ThreeBrokers(
-                folder,
+                directory,
                 List.of(
                         transport -> new SyncStrategy(),
                         transport -> new AsyncStrategy(),
@@ -51,92 +57,101 @@ class StrategyChangeTest {
     }
 
     @Test
-    void sendsGoOnWhileItChangesToRaftAndBack() throws Exception {
+    void sendsContinueDuringChangeToRaftAndBack() throws Exception {
         try (ThreeBrokers brokers = brokers()) {
             brokers.awaitSettled();
-            Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC);
-            try (sending) {
-                awaitMore(brokers, sending);
+            BackgroundProducer producer =
+                    new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC);
+            try (producer) {
+                awaitMoreSends(brokers, producer);
                 for (String next : List.of("raft", "async", "raft", "sync")) {
-                    change(brokers, next);
-                    awaitMore(brokers, sending);
+                    changeStrategy(brokers, next);
+                    awaitMoreSends(brokers, producer);
                 }
                 brokers.kill(brokers.awaitSettled());
                 brokers.awaitSettled();
-                awaitMore(brokers, sending);
+                awaitMoreSends(brokers, producer);
             }
-            assertNothingLost(brokers, sending);
+            assertNothingLost(brokers, producer);
         }
     }
 
     @Test
-    void whoWasAwayFindsItsWayAndKeepsInQuarantineWhatItAloneHad() throws Exception {
+    void absentReplicaRejoinsAndQuarantinesUnreplicatedMessages() throws Exception {
         try (ThreeBrokers brokers = brokers()) {
             brokers.controller().set(GroupOptions.STRATEGY, "async");
             NodeId first = brokers.awaitSettled();
-            int alone = sendAlone(brokers, first);
+            int unreplicated = sendToPartitionedMaster(brokers, first);
             assertNotEquals(first, brokers.awaitSettled());
-            Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
-            try (sending) {
-                change(brokers, "raft");
-                awaitMore(brokers, sending);
+            BackgroundProducer producer =
+                    new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
+            try (producer) {
+                changeStrategy(brokers, "raft");
+                awaitMoreSends(brokers, producer);
                 brokers.heal(first);
                 brokers.awaitSettled();
-                long kept = brokers.quarantined(first);
-                assertTrue(kept >= alone, kept + " messages of " + alone);
+                long quarantined = brokers.quarantined(first);
+                assertTrue(
+                        quarantined >= unreplicated, quarantined + " messages of " + unreplicated);
 
                 brokers.kill(first);
-                change(brokers, "sync");
-                change(brokers, "raft");
-                awaitMore(brokers, sending);
+                changeStrategy(brokers, "sync");
+                changeStrategy(brokers, "raft");
+                awaitMoreSends(brokers, producer);
                 brokers.start(first);
                 brokers.awaitSettled();
             }
-            assertNothingLost(brokers, sending);
+            assertNothingLost(brokers, producer);
         }
     }
 
     @Test
-    void whoeverIsMasterGoesOnWithAChangeThatWasBegun() throws Exception {
+    void newMasterResumesStrategyChange() throws Exception {
         try (ThreeBrokers brokers = brokers()) {
-            OneVoter controller = brokers.controller();
+            SingleVoterController controller = brokers.controller();
             for (String next : List.of("raft", "sync")) {
                 NodeId first = brokers.awaitSettled();
-                Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
-                try (sending) {
-                    awaitMore(brokers, sending);
+                BackgroundProducer producer =
+                        new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
+                try (producer) {
+                    awaitMoreSends(brokers, producer);
                     controller.holdChanges(true);
                     controller.set(GroupOptions.STRATEGY, next);
-                    brokers.await("the end", () -> controller.askedToChange().contains(first));
+                    brokers.await(
+                            "the strategy change request",
+                            () -> controller.strategyChangeRequesters().contains(first));
                     brokers.kill(first);
-                    brokers.await("another master", () -> controller.askedToChange().size() > 1);
+                    brokers.await(
+                            "another master",
+                            () -> controller.strategyChangeRequesters().size() > 1);
                     controller.holdChanges(false);
-                    awaitMore(brokers, sending);
+                    awaitMoreSends(brokers, producer);
                 }
                 assertEquals(next, controller.group().era().strategy());
                 brokers.start(first);
                 brokers.awaitSettled();
-                assertNothingLost(brokers, sending);
+                assertNothingLost(brokers, producer);
             }
         }
     }
 
-    /** Every disk fails at one step of the change, the next time at the next. */
+    /** Repeats the strategy change, each time failing all disks one step later. */
     @Test
     void aCrashAtAnyStepEndsInTheNextStrategy() throws Exception {
         try (ThreeBrokers brokers = brokers()) {
             brokers.awaitSettled();
-            Sending sending = new Sending(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
-            try (sending) {
-                awaitMore(brokers, sending);
+            BackgroundProducer producer =
+                    new BackgroundProducer(brokers.nameServer.endpoint(), TOPIC, 0, PAUSE_MS);
+            try (producer) {
+                awaitMoreSends(brokers, producer);
                 for (int step = 0; step < STEPS_TO_RAFT; step++) {
                     changeWithFailingDisks(brokers, "raft", step);
                     changeWithFailingDisks(brokers, "sync", step % STEPS_TO_SYNC);
-                    awaitMore(brokers, sending);
+                    awaitMoreSends(brokers, producer);
                 }
             }
             brokers.awaitSettled();
-            assertNothingLost(brokers, sending);
+            assertNothingLost(brokers, producer);
         }
     }
 
@@ -144,11 +159,14 @@ class StrategyChangeTest {
             throws Exception {
         brokers.awaitSettled();
         brokers.failAfter(step);
-        change(brokers, next);
+        changeStrategy(brokers, next);
         restartAll(brokers);
     }
 
-    /** As soon as each disk has failed or taken all that there was, or too few go on. */
+    /**
+     * Restarts all nodes once each has either failed or completed the strategy change, or once a
+     * majority has failed.
+     */
     private static void restartAll(ThreeBrokers brokers) throws Exception {
         Term since = brokers.controller().group().era().since();
         brokers.await(
@@ -171,9 +189,9 @@ class StrategyChangeTest {
         return all.stream().filter(condition).count();
     }
 
-    /** Waits until the controller has decided that another strategy writes the log. */
-    private static void change(ThreeBrokers brokers, String strategy) {
-        OneVoter controller = brokers.controller();
+    /** Requests a strategy change and waits until the controller has decided it. */
+    private static void changeStrategy(ThreeBrokers brokers, String strategy) {
+        SingleVoterController controller = brokers.controller();
         controller.set(GroupOptions.STRATEGY, strategy);
         brokers.await(
                 "strategy " + strategy, () -> controller.group().era().strategy().equals(strategy));

@@ -47,85 +47,99 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Three nodes with a replica of one group each, and a name server. */
+/**
+ * An in-process cluster of three nodes, each with a replica of the same broker group, and a name
+ * server.
+ */
 final class ThreeBrokers implements AutoCloseable {
     static final GroupName GROUP = new GroupName("g1");
     static final List<NodeId> NODES = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
 
-    /** Gets a replica only when a test wants that. */
+    /** A spare node that hosts a replica only if a test adds it to the group. */
     static final NodeId FOURTH = new NodeId("n4");
 
     private static final long MASTER_ID = 0;
 
-    /** Only against waiting for ever. */
+    /** The timeout of all waits, in seconds. It only prevents a test from hanging. */
     static final long WAIT_S = Long.getLong("waystation.waitS", 180);
 
-    /** Who is connected stays in sync though the machine stands still for a while. */
-    private static final GroupOptions PATIENT =
+    /**
+     * Group options with a generous lag limit, so that connected replicas stay in sync when the
+     * test machine pauses.
+     */
+    private static final GroupOptions PAUSE_TOLERANT =
             new GroupOptions(
                     GroupOptions.DEFAULT.minInSync(), GroupOptions.DEFAULT.belowMinimum(), 10_000);
 
-    /** For all that a master that is cut off may take before it hears that its lease is over. */
+    /**
+     * The quarantine size limit. It is large enough for all messages that a partitioned master can
+     * accept before its lease expires.
+     */
     private static final long QUARANTINE_BYTES_MAX = 256 << 20;
 
     final LocalNameServer nameServer = new LocalNameServer();
 
-    private final Path folder;
+    private final Path baseDirectory;
     private final List<Function<NodeTransport, ReplicationStrategy>> strategies;
     private final GroupSetup.Retention retention;
     private final MemoryNetwork network =
             new MemoryNetwork(Set.of(NODES.get(0), NODES.get(1), NODES.get(2), FOURTH));
-    private final OneVoter controller = new OneVoter(GROUP, NODES);
+    private final SingleVoterController controller = new SingleVoterController(GROUP, NODES);
     private final NodeThreads threads = new NodeThreads();
     private final Map<NodeId, HostedGroup> running = new HashMap<>();
     private final Map<NodeId, FailingDisk> disks = new HashMap<>();
     private List<NodeId> members = NODES;
 
-    ThreeBrokers(Path folder, Supplier<ReplicationStrategy> strategy) {
-        this(folder, strategy, GroupSetup.Retention.FOREVER);
+    ThreeBrokers(Path baseDirectory, Supplier<ReplicationStrategy> strategy) {
+        this(baseDirectory, strategy, GroupSetup.Retention.FOREVER);
     }
 
     ThreeBrokers(
-            Path folder, Supplier<ReplicationStrategy> strategy, GroupSetup.Retention retention) {
-        this(folder, transport -> strategy.get(), retention);
+            Path baseDirectory,
+            Supplier<ReplicationStrategy> strategy,
+            GroupSetup.Retention retention) {
+        this(baseDirectory, transport -> strategy.get(), retention);
     }
 
     /**
-     * @param strategies each for a node, with its way to the others
+     * Starts a cluster with one replication strategy and unlimited retention.
+     *
+     * @param strategies creates the strategy of a node from that node's transport
      */
-    ThreeBrokers(Path folder, Function<NodeTransport, ReplicationStrategy> strategies) {
-        this(folder, strategies, GroupSetup.Retention.FOREVER);
+    ThreeBrokers(Path baseDirectory, Function<NodeTransport, ReplicationStrategy> strategies) {
+        this(baseDirectory, strategies, GroupSetup.Retention.FOREVER);
     }
 
     ThreeBrokers(
-            Path folder,
+            Path baseDirectory,
             Function<NodeTransport, ReplicationStrategy> strategies,
             GroupSetup.Retention retention) {
-        this(folder, List.of(strategies), retention);
+        this(baseDirectory, List.of(strategies), retention);
     }
 
     /**
-     * As the others, with all that can be chosen.
+     * Starts a cluster with several replication strategies.
      *
-     * @param strategies that each node has; with the first one the group begins
+     * @param strategies the factories of the strategies installed on each node; the group initially
+     *     uses the first
      */
     ThreeBrokers(
-            Path folder,
+            Path baseDirectory,
             List<Function<NodeTransport, ReplicationStrategy>> strategies,
             GroupSetup.Retention retention) {
-        this.folder = folder;
+        this.baseDirectory = baseDirectory;
         this.strategies = strategies;
         this.retention = retention;
         NODES.forEach(this::start);
     }
 
-    /** The broker as it is before it has heard of others. */
+    /** Starts a node and returns its initial broker, which a later rebuild may replace. */
     Broker start(NodeId node) {
         heal(node);
         return open(node);
     }
 
-    /** Starts a node whose store may not open. */
+    /** Starts a node without requiring its store to open successfully. */
     HostedGroup startHosted(NodeId node) {
         heal(node);
         return host(node);
@@ -143,7 +157,7 @@ final class ThreeBrokers implements AutoCloseable {
 
     private HostedGroup host(NodeId node) {
         NodeTransport transport = network.transport(node);
-        List<ReplicationStrategy> there =
+        List<ReplicationStrategy> installed =
                 strategies.stream().map(strategy -> strategy.apply(transport)).toList();
         FailingDisk disk =
                 new FailingDisk(
@@ -156,7 +170,7 @@ final class ThreeBrokers implements AutoCloseable {
         disks.put(node, disk);
         HostedGroup group =
                 new HostedGroup(
-                        options(node, there.getFirst().name()),
+                        options(node, installed.getFirst().name()),
                         new NodeServices(
                                 disk,
                                 nameServer.registry(),
@@ -168,7 +182,7 @@ final class ThreeBrokers implements AutoCloseable {
                                 threads),
                         endpoint -> {});
 
-        there.forEach(group::attach);
+        installed.forEach(group::attach);
         running.put(node, group);
         return group;
     }
@@ -181,10 +195,14 @@ final class ThreeBrokers implements AutoCloseable {
                 GROUP,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 "127.0.0.1",
-                folder(node),
+                directory(node),
                 strategy,
                 new BrokerOptions.Replicas(
-                        members, members.indexOf(node) + 1, PATIENT, QUARANTINE_BYTES_MAX, true),
+                        members,
+                        members.indexOf(node) + 1,
+                        PAUSE_TOLERANT,
+                        QUARANTINE_BYTES_MAX,
+                        true),
                 new GroupSetup.Topics(true, 1, true, MessageLimits.BODY_BYTES_MAX),
                 retention,
                 new GroupSetup.Pending(
@@ -195,22 +213,25 @@ final class ThreeBrokers implements AutoCloseable {
     }
 
     /** Sets the desired members. A new one has to be {@linkplain #start started}. */
-    void want(List<NodeId> nodes) {
+    void setDesiredMembers(List<NodeId> nodes) {
         members = nodes;
-        controller.want(nodes);
+        controller.setDesiredMembers(nodes);
     }
 
-    /** The desired members. */
+    /** Returns the desired members of the group. */
     List<NodeId> members() {
         return members;
     }
 
-    /** The group as it is to be, and as it was decided. */
-    OneVoter controller() {
+    /** Returns the controller, which holds the group's desired state and the election decisions. */
+    SingleVoterController controller() {
         return controller;
     }
 
-    /** The disk of each node takes so many steps more, until the node is started again. */
+    /**
+     * Makes the disk of every node fail after the given number of steps. Restarting a node clears
+     * the fault.
+     */
     void failAfter(int steps) {
         disks.values().forEach(disk -> disk.failAfter(steps));
     }
@@ -223,42 +244,46 @@ final class ThreeBrokers implements AutoCloseable {
         return Objects.requireNonNull(disks.get(node));
     }
 
-    /** Waits until the master says that those are members which are to be. */
+    /** Waits until the members reported by the master equal the desired members. */
     void awaitMembers() {
-        await("other members", () -> controller.members().equals(Set.copyOf(members)));
+        await("the desired members", () -> controller.members().equals(Set.copyOf(members)));
     }
 
-    Path folder(NodeId node) {
-        return folder.resolve(node.value()).resolve(GROUP.value());
+    Path directory(NodeId node) {
+        return baseDirectory.resolve(node.value()).resolve(GROUP.value());
     }
 
-    /** A clean stop. */
+    /** Stops a node cleanly. */
     void stop(NodeId node) {
         group(node).close();
         running.remove(node);
         cut(node);
-        endLease(node, 0);
+        expireLease(node, 0);
     }
 
-    /** Ends as a process that is killed: nobody hears of it, and it has not stopped cleanly. */
+    /**
+     * Simulates killing a node's process: its peers get no shutdown notice, and its store has no
+     * clean-shutdown marker.
+     */
     void kill(NodeId node) throws IOException {
         cut(node);
-        endLease(node, 0);
+        expireLease(node, 0);
         group(node).close();
         running.remove(node);
-        Files.deleteIfExists(folder(node).resolve("stopped"));
+        Files.deleteIfExists(directory(node).resolve("stopped"));
     }
 
-    /** Neither other replicas nor the controller hear of it, nor it of them; clients do. */
+    /** Partitions a node from the other replicas and the controller. Clients can still reach it. */
     void cut(NodeId node) {
-        // In this order: a master that still reached the controller would be left alone in sync.
+        // The controller is disconnected first; otherwise a master could shrink the in-sync set to
+        // itself.
         controller.cut(node);
         network.cut(node);
     }
 
-    /** The lease of a node that was cut off runs out, if it has one. */
-    void endLease(NodeId node, long afterMs) {
-        controller.endLease(node, afterMs);
+    /** Expires the lease of a partitioned node after the given delay, if the node is the master. */
+    void expireLease(NodeId node, long afterMs) {
+        controller.expireLease(node, afterMs);
     }
 
     void heal(NodeId node) {
@@ -266,7 +291,7 @@ final class ThreeBrokers implements AutoCloseable {
         controller.heal(node);
     }
 
-    /** Waits for it while its data is replaced. */
+    /** Returns the broker of a node, waiting if its store is being replaced. */
     Broker broker(NodeId node) {
         AtomicReference<@Nullable Broker> found = new AtomicReference<>();
         await(
@@ -281,26 +306,26 @@ final class ThreeBrokers implements AutoCloseable {
     private HostedGroup group(NodeId node) {
         HostedGroup group = running.get(node);
         if (group == null) {
-            throw new IllegalStateException(node + " does not run");
+            throw new IllegalStateException(node + " is not running");
         }
         return group;
     }
 
-    /** That run and are not cut off. */
-    Set<NodeId> there() {
+    /** Returns the nodes that are running and not partitioned. */
+    Set<NodeId> reachableNodes() {
         return reachable().collect(Collectors.toSet());
     }
 
-    /** Where the store of a node has its messages, oldest first. */
+    /** Returns the segment directories of a node's store, oldest first. */
     List<Path> segments(NodeId node) throws IOException {
-        try (Stream<Path> segments = Files.list(folder(node).resolve("segments"))) {
+        try (Stream<Path> segments = Files.list(directory(node).resolve("segments"))) {
             return segments.sorted().toList();
         }
     }
 
-    /** Its disk is replaced by an empty one; it does not run. */
+    /** Deletes all data of a node, as if its disk had been replaced. The node must be stopped. */
     void wipe(NodeId node) throws IOException {
-        try (Stream<Path> all = Files.walk(folder(node)).sorted(Comparator.reverseOrder())) {
+        try (Stream<Path> all = Files.walk(directory(node)).sorted(Comparator.reverseOrder())) {
             for (Path path : (Iterable<Path>) all::iterator) {
                 Files.delete(path);
             }
@@ -308,10 +333,10 @@ final class ThreeBrokers implements AutoCloseable {
     }
 
     QuarantineFolder quarantine(NodeId node) {
-        return new QuarantineFolder(folder(node).resolve("quarantine"), 0);
+        return new QuarantineFolder(directory(node).resolve("quarantine"), 0);
     }
 
-    /** How many messages a node has in quarantine. */
+    /** Returns the number of messages in a node's quarantine. */
     long quarantined(NodeId node) {
         return quarantine(node).list().stream().mapToLong(QuarantinedTail::messages).sum();
     }
@@ -328,34 +353,34 @@ final class ThreeBrokers implements AutoCloseable {
         return broker(node).status();
     }
 
-    /** Waits until every replica knows that all are in sync. */
+    /** Waits until every replica reports a full in-sync set. */
     void awaitInSync() {
         await(
                 "all replicas in sync",
                 () -> NODES.stream().allMatch(n -> status(n).inSync().size() == NODES.size()));
     }
 
-    /** Whether clients that ask now are sent there. */
-    private boolean isFoundAsMaster(NodeId node) {
+    /** Returns whether the name server currently routes clients to the node as master. */
+    private boolean isRoutedAsMaster(NodeId node) {
         return nameServer.registry().replicas(GROUP).stream()
                 .anyMatch(route -> route.brokerId() == MASTER_ID && route.node().equals(node));
     }
 
     /**
-     * Waits until there is a master that clients find, whose in-sync set are those that can be
-     * reached.
+     * Waits until a master is published in the name server and its in-sync set equals the reachable
+     * nodes. Returns that master.
      */
     NodeId awaitSettled() {
         AtomicReference<@Nullable NodeId> master = new AtomicReference<>();
         await(
-                "a master of those that can be reached",
+                "a master that is in sync with all reachable nodes",
                 () -> {
-                    Set<NodeId> there = there();
+                    Set<NodeId> reachable = reachableNodes();
                     master.set(
-                            there.stream()
+                            reachable.stream()
                                     .filter(this::isMaster)
-                                    .filter(this::isFoundAsMaster)
-                                    .filter(node -> status(node).inSync().equals(there))
+                                    .filter(this::isRoutedAsMaster)
+                                    .filter(node -> status(node).inSync().equals(reachable))
                                     .findFirst()
                                     .orElse(null));
                     return master.get() != null;
@@ -363,15 +388,15 @@ final class ThreeBrokers implements AutoCloseable {
         return Objects.requireNonNull(master.get());
     }
 
-    /** Waits until nothing is under way and every replica that runs has the same log and state. */
+    /** Waits until no write is in flight and all running replicas have the same log and state. */
     void awaitEqual() {
         await(
                 "equal replicas",
-                () -> running.keySet().stream().map(this::place).distinct().count() == 1);
-        await("equal states", this::hasOneState);
+                () -> running.keySet().stream().map(this::logPosition).distinct().count() == 1);
+        await("equal states", this::hasEqualStates);
     }
 
-    private boolean hasOneState() throws Exception {
+    private boolean hasEqualStates() throws Exception {
         Set<String> digests = new HashSet<>();
         for (NodeId node : running.keySet()) {
             try (RawClient client = new RawClient(broker(node).endpoint())) {
@@ -381,15 +406,18 @@ final class ThreeBrokers implements AutoCloseable {
         return digests.size() == 1 && !digests.contains("");
     }
 
-    /** Where a replica is; itself when it has more than is committed. */
-    private Object place(NodeId node) {
+    /**
+     * Returns a replica's term and committed position for comparison. If it has uncommitted
+     * entries, returns its node id instead, which equals no other replica's value.
+     */
+    private Object logPosition(NodeId node) {
         GroupStatus status = status(node);
         return status.appendedPosition() == status.committedPosition()
                 ? List.of(status.term(), status.committedPosition())
                 : node;
     }
 
-    /** What a test waits for. */
+    /** A condition that a test waits for. */
     @FunctionalInterface
     interface Condition {
         boolean isMet() throws Exception;
@@ -403,21 +431,21 @@ final class ThreeBrokers implements AutoCloseable {
         }
     }
 
-    void await(String what, Condition condition) {
+    void await(String description, Condition condition) {
         long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
         while (!isMet(condition)) {
             if (System.nanoTime() - untilNs > 0) {
                 StringBuilder now = new StringBuilder();
-                running.forEach((node, group) -> now.append(node + ": " + now(group) + "\n"));
-                fail("waited for " + what + " for " + WAIT_S + " s; now\n" + now);
+                running.forEach((node, group) -> now.append(node + ": " + describe(group) + "\n"));
+                fail("waited for " + description + " for " + WAIT_S + " s; now\n" + now);
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
     }
 
-    private static String now(HostedGroup group) {
+    private static String describe(HostedGroup group) {
         Broker broker = group.broker();
-        return broker == null ? "its data is replaced" : broker.status().toString();
+        return broker == null ? "its store is being replaced" : broker.status().toString();
     }
 
     @Override

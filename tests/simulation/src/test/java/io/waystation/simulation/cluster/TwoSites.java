@@ -27,7 +27,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Sites a and b with one group and an optional witness. Traffic between sites passes relays. */
+/**
+ * An in-process setup of two sites, a and b, with one broker group and an optional witness. Traffic
+ * between the sites passes through TCP relays that can inject faults.
+ */
 final class TwoSites implements AutoCloseable {
     static final String TOPIC = "T";
     static final LinkKeys KEYS = newKeys();
@@ -74,7 +77,7 @@ final class TwoSites implements AutoCloseable {
         }
     }
 
-    /** Call before the sites are started. */
+    /** Adds a witness. Must be called before the sites are started. */
     void addWitness() {
         witness =
                 new DrLink(
@@ -130,13 +133,16 @@ final class TwoSites implements AutoCloseable {
                 limits);
     }
 
-    /** Drops all traffic between two of a, b and w. */
+    /**
+     * Drops all traffic between two parties, each of which is site "a", site "b" or the witness
+     * "w".
+     */
     void cut(String first, String second) {
         cutConnections(first, second);
         cutConnections(second, first);
     }
 
-    /** Drops only the connections that one site opens to the other or to w. */
+    /** Drops only the connections that one site opens to the other site or to the witness "w". */
     void cutConnections(String from, String to) {
         relays.forEach(
                 (route, relay) -> {
@@ -160,7 +166,7 @@ final class TwoSites implements AutoCloseable {
         await(
                 "equal sites",
                 () -> {
-                    Stream.of(a, b).forEach(site -> site.controller.endOrphanedLease());
+                    Stream.of(a, b).forEach(site -> site.controller.expireOrphanedLease());
                     try {
                         return Stream.concat(a.replicas(), b.replicas())
                                                 .map(replica -> replica.source().digest())
@@ -179,11 +185,11 @@ final class TwoSites implements AutoCloseable {
                 });
     }
 
-    void await(String what, Callable<Boolean> condition) {
-        awaitValue(what, () -> Optional.of(condition.call()).filter(isMet -> isMet));
+    void await(String description, Callable<Boolean> condition) {
+        awaitValue(description, () -> Optional.of(condition.call()).filter(isMet -> isMet));
     }
 
-    <T> T awaitValue(String what, Callable<Optional<T>> probe) {
+    <T> T awaitValue(String description, Callable<Optional<T>> probe) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
         try {
             while (System.nanoTime() - deadlineNs < 0) {
@@ -194,9 +200,9 @@ final class TwoSites implements AutoCloseable {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
             }
         } catch (Exception e) {
-            throw new AssertionError("Failed while waiting for " + what, e);
+            throw new AssertionError("Failed while waiting for " + description, e);
         }
-        throw new AssertionError("Timed out waiting for " + what + "\n" + a + b);
+        throw new AssertionError("Timed out waiting for " + description + "\n" + a + b);
     }
 
     @Override

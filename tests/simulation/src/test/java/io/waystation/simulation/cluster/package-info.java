@@ -1,6 +1,7 @@
 /**
- * Clusters of real brokers in this process: real stores, real plugin, real sockets to the clients,
- * the controller's rules; only the network between nodes and the voters are in memory.
+ * Tests of in-process clusters. They use real brokers, stores, replication plugins, client sockets
+ * and controller rules. Only the network between nodes and the controller voters are simulated in
+ * memory.
  */
 @NullMarked
 package io.waystation.simulation.cluster;

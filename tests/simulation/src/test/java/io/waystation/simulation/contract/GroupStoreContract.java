@@ -27,13 +27,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** What {@link GroupStore} and what it gives promise. */
+/**
+ * Contract tests for {@link GroupStore} and the queue indexes, message finder and state table that
+ * it provides.
+ */
 abstract class GroupStoreContract extends StoreFixture {
     private static final Limits ALL = new Limits(1000, 1 << 20, 1000);
 
     @Test
-    void showsNothingThatIsNotApplied() {
-        append(frame(record(new Text("a", 0, 5))));
+    void hidesUnappliedRecords() {
+        append(frame(record(new TestMessage("a", 0, 5))));
         assertEquals(0, queue().nextOffset());
         assertEquals(List.of(), bodies(0));
         assertFalse(store.finder().at(48, (offset, message) -> true));
@@ -56,7 +59,7 @@ abstract class GroupStoreContract extends StoreFixture {
     }
 
     @Test
-    void givesEntriesOfOtherKindsByPositionUntilTheyAreTrimmed() {
+    void findsNonMessageEntriesByPositionUntilTrimmed() {
         BatchRecord record = recordOf(EntryKind.TIMER, "waits");
         append(frame(record));
         long position = record.position() + BatchRecord.HEADER_LENGTH;
@@ -95,37 +98,37 @@ abstract class GroupStoreContract extends StoreFixture {
     }
 
     @Test
-    void doesNotCountWhatTheSinkRefuses() {
+    void doesNotCountMessagesRejectedBySink() {
         store("a", "b", "c");
-        List<String> taken = new ArrayList<>();
+        List<String> accepted = new ArrayList<>();
         QueueRead read =
                 queue().read(
                                 0,
                                 new Limits(2, 1000, 100),
                                 tags -> true,
                                 (offset, message) -> {
-                                    boolean isTaken = offset != 0;
-                                    if (isTaken) {
-                                        taken.add(text(message));
+                                    boolean isAccepted = offset != 0;
+                                    if (isAccepted) {
+                                        accepted.add(text(message));
                                     }
-                                    return isTaken;
+                                    return isAccepted;
                                 });
-        assertEquals(List.of("b", "c"), taken);
+        assertEquals(List.of("b", "c"), accepted);
         assertEquals(new QueueRead(3, 2), read);
     }
 
     @Test
-    void passesOverTagsThatNobodyWants() {
-        store(new Text("a", 1), new Text("b", 2), new Text("c", 1));
+    void skipsMessagesWithFilteredTags() {
+        store(new TestMessage("a", 1), new TestMessage("b", 2), new TestMessage("c", 1));
         assertEquals(List.of("a", "c"), bodies(0, ALL, tags -> tags == 1));
         QueueRead read = queue().read(0, ALL, tags -> tags == 9, (offset, message) -> true);
         assertEquals(new QueueRead(3, 0), read);
     }
 
     @Test
-    void makesTheChangesOfStateInOrder() {
+    void appliesStateChangesInOrder() {
         store("a");
-        append(frame(record(new Text("b", 0))));
+        append(frame(record(new TestMessage("b", 0))));
         StateChanges changes = new StateChanges();
         changes.put(key("a1"), key("x"));
         changes.put(key("a1"), key("y"));
@@ -146,8 +149,8 @@ abstract class GroupStoreContract extends StoreFixture {
     }
 
     @Test
-    void endsAWalkThroughTheStateWhenItIsTold() {
-        append(frame(record(new Text("a", 0))));
+    void stopsStateScanWhenVisitorReturnsFalse() {
+        append(frame(record(new TestMessage("a", 0))));
         StateChanges changes = new StateChanges();
         changes.put(key("k1"), key("1"));
         changes.put(key("k2"), key("2"));
@@ -165,9 +168,9 @@ abstract class GroupStoreContract extends StoreFixture {
     }
 
     @Test
-    void isTheSameWhenOpenedAgain() {
+    void keepsMessagesAfterReopen() {
         store("a", "b");
-        append(frame(record(new Text("c", 0))));
+        append(frame(record(new TestMessage("c", 0))));
         reopen();
         long applied = store.appliedIndex();
         assertTrue(applied <= 1, "applied " + applied);
@@ -179,12 +182,12 @@ abstract class GroupStoreContract extends StoreFixture {
     }
 
     @Test
-    void hidesWhatIsTrimmed() {
-        at(1000);
-        long first = store(new Text("a", 0, 5));
-        at(2000);
-        long second = store(new Text("b", 0, 5));
-        at(3000);
+    void hidesTrimmedMessages() {
+        setTime(1000);
+        long first = store(new TestMessage("a", 0, 5));
+        setTime(2000);
+        long second = store(new TestMessage("b", 0, 5));
+        setTime(3000);
         store("c");
         store.trim(second - BatchRecord.HEADER_LENGTH);
         assertEquals(1, queue().minOffset());
@@ -200,7 +203,7 @@ abstract class GroupStoreContract extends StoreFixture {
     }
 
     @Test
-    void countsOnWhenAllIsTrimmed() {
+    void continuesOffsetsAfterFullTrim() {
         store("a", "b");
         store.trim(log().bounds().endPosition());
         assertEquals(2, queue().minOffset());
@@ -214,12 +217,12 @@ abstract class GroupStoreContract extends StoreFixture {
 
     @Test
     void findsByKeyNewestFirst() {
-        at(1000);
-        long first = store(new Text("a", 0, 5, 6));
-        at(2000);
-        long second = store(new Text("b", 0, 6));
-        at(3000);
-        long third = store(new Text("c", 0, 6));
+        setTime(1000);
+        long first = store(new TestMessage("a", 0, 5, 6));
+        setTime(2000);
+        long second = store(new TestMessage("b", 0, 6));
+        setTime(3000);
+        long third = store(new TestMessage("c", 0, 6));
         assertEquals(List.of(third, second, first), byKey(6, 0, Long.MAX_VALUE));
         assertEquals(List.of(second), byKey(6, 1500, 2500));
         assertEquals(List.of(first), byKey(5, 0, Long.MAX_VALUE));
@@ -229,7 +232,7 @@ abstract class GroupStoreContract extends StoreFixture {
     }
 
     @Test
-    void findsOnlyWhereAMessageStarts() {
+    void findsMessageOnlyAtItsStartPosition() {
         long position = store("a", "b");
         assertTrue(store.finder().at(position, (offset, message) -> true));
         assertFalse(store.finder().at(position + 1, (offset, message) -> true));
@@ -238,9 +241,9 @@ abstract class GroupStoreContract extends StoreFixture {
 
     @Test
     void findsOffsetsByTime() {
-        at(1000);
+        setTime(1000);
         store("a", "b");
-        at(2000);
+        setTime(2000);
         store("c");
         assertEquals(0, queue().offsetAt(0));
         assertEquals(0, queue().offsetAt(1000));
@@ -250,7 +253,7 @@ abstract class GroupStoreContract extends StoreFixture {
     }
 
     @Test
-    void givesTheSameQueueForAsLongAsItIsOpen() {
+    void returnsSameQueueIndexWhileOpen() {
         QueueIndex before = queue();
         store("a");
         assertSame(before, queue());
@@ -259,18 +262,18 @@ abstract class GroupStoreContract extends StoreFixture {
 
     @Test
     void refusesToBeOpenedTwice() {
-        assertRefused(Category.ERROR, () -> openAt(folder.resolve("store")));
+        assertRefused(Category.ERROR, () -> openAt(directory.resolve("store")));
         store("a");
         assertEquals(List.of("a"), bodies(0));
     }
 
     @Test
     void continuesFromASnapshot() {
-        append(frame(record(new Text("a", 0))));
+        append(frame(record(new TestMessage("a", 0))));
         StateChanges changes = new StateChanges();
         changes.put(key("k"), key("v"));
         apply(changes);
-        Path target = folder.resolve("snapshot");
+        Path target = directory.resolve("snapshot");
         store.snapshot(target);
         store("only here");
         GroupStore original = store;

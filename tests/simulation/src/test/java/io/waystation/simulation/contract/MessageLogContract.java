@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 
-/** What {@link io.waystation.spi.log.MessageLog} promises. */
+/** Contract tests for {@link io.waystation.spi.log.MessageLog}. */
 abstract class MessageLogContract extends StoreFixture {
 
     @Test
@@ -32,8 +32,8 @@ abstract class MessageLogContract extends StoreFixture {
     }
 
     @Test
-    void readsWhatWasAppended() {
-        BatchRecord record = record(new Text("a", 0));
+    void readsAppendedFrames() {
+        BatchRecord record = record(new TestMessage("a", 0));
         append(frame(record));
         append(frame(TERM_2, FrameKind.CONFIGURATION, ByteBuffer.wrap(new byte[] {7})));
         LogFrame first = read(1);
@@ -63,7 +63,7 @@ abstract class MessageLogContract extends StoreFixture {
         for (int i = 0; i < 10; i++) {
             int number = i;
             log().append(
-                            List.of(frame(record(new Text("m" + i, 0)))),
+                            List.of(frame(record(new TestMessage("m" + i, 0)))),
                             () -> {
                                 called.add(number);
                                 all.countDown();
@@ -74,8 +74,8 @@ abstract class MessageLogContract extends StoreFixture {
     }
 
     @Test
-    void tellsWhenEverythingBeforeIsDurable() {
-        append(frame(record(new Text("a", 0))));
+    void emptyAppendCallsBackWhenEarlierFramesAreDurable() {
+        append(frame(record(new TestMessage("a", 0))));
         LogBounds before = log().bounds();
         CountDownLatch durable = new CountDownLatch(1);
         log().append(List.of(), durable::countDown);
@@ -85,7 +85,7 @@ abstract class MessageLogContract extends StoreFixture {
 
     @Test
     void appendsManyFramesAtOnce() {
-        BatchRecord record = record(new Text("a", 0));
+        BatchRecord record = record(new TestMessage("a", 0));
         LogFrame first = frame(record);
         LogFrame second = new LogFrame(2, TERM_1, FrameKind.NO_OP, ByteBuffer.allocate(0));
         CountDownLatch durable = new CountDownLatch(1);
@@ -97,20 +97,20 @@ abstract class MessageLogContract extends StoreFixture {
     }
 
     @Test
-    void refusesWhatDoesNotContinueTheLog() {
+    void refusesFramesThatDoNotContinueTheLog() {
         append(frame(TERM_2, FrameKind.NO_OP, ByteBuffer.allocate(0)));
         LogBounds before = log().bounds();
-        BatchRecord record = record(new Text("a", 0));
-        ByteBuffer nothing = ByteBuffer.allocate(0);
-        refuses(new LogFrame(3, TERM_2, FrameKind.NO_OP, nothing));
-        refuses(new LogFrame(1, TERM_2, FrameKind.NO_OP, nothing));
-        refuses(new LogFrame(2, TERM_1, FrameKind.NO_OP, nothing));
+        BatchRecord record = record(new TestMessage("a", 0));
+        ByteBuffer empty = ByteBuffer.allocate(0);
+        assertAppendRefused(new LogFrame(3, TERM_2, FrameKind.NO_OP, empty));
+        assertAppendRefused(new LogFrame(1, TERM_2, FrameKind.NO_OP, empty));
+        assertAppendRefused(new LogFrame(2, TERM_1, FrameKind.NO_OP, empty));
         append(frame(TERM_2, FrameKind.RECORD, record.bytes()));
-        refuses(new LogFrame(3, TERM_2, FrameKind.RECORD, record.bytes()));
+        assertAppendRefused(new LogFrame(3, TERM_2, FrameKind.RECORD, record.bytes()));
         assertEquals(before.lastIndex() + 1, log().bounds().lastIndex());
     }
 
-    private void refuses(LogFrame frame) {
+    private void assertAppendRefused(LogFrame frame) {
         assertRefused(
                 Category.ERROR,
                 () ->
@@ -123,11 +123,11 @@ abstract class MessageLogContract extends StoreFixture {
 
     @Test
     void findsTheFrameThatCoversAPosition() {
-        BatchRecord first = record(new Text("a", 0));
+        BatchRecord first = record(new TestMessage("a", 0));
         long firstEnd = first.endPosition();
         append(frame(first));
         append(frame(TERM_1, FrameKind.NO_OP, ByteBuffer.allocate(0)));
-        BatchRecord second = record(new Text("b", 0));
+        BatchRecord second = record(new TestMessage("b", 0));
         long secondEnd = second.endPosition();
         append(frame(second));
         assertEquals(1, log().indexOf(0));
@@ -138,24 +138,24 @@ abstract class MessageLogContract extends StoreFixture {
     }
 
     @Test
-    void forgetsItsSuffixForGood() {
-        BatchRecord kept = record(new Text("kept", 0));
+    void truncatesSuffixDurably() {
+        BatchRecord kept = record(new TestMessage("kept", 0));
         append(frame(kept));
         LogBounds before = log().bounds();
-        append(frame(record(new Text("cut", 0))));
+        append(frame(record(new TestMessage("cut", 0))));
         append(frame(TERM_2, FrameKind.NO_OP, ByteBuffer.allocate(0)));
         log().truncateSuffix(1);
         assertEquals(before, log().bounds());
         assertNull(log().read(2));
         reopen();
         assertEquals(before, log().bounds());
-        BatchRecord other = record(new Text("other", 0));
+        BatchRecord other = record(new TestMessage("other", 0));
         append(frame(TERM_2, FrameKind.RECORD, other.bytes()));
         assertEquals(other.bytes(), read(2).payload());
     }
 
     @Test
-    void neverForgetsWhatIsApplied() {
+    void refusesToTruncateAppliedFrames() {
         store("a");
         store("b");
         assertRefused(Category.FATAL, () -> log().truncateSuffix(1));
@@ -164,7 +164,7 @@ abstract class MessageLogContract extends StoreFixture {
     }
 
     @Test
-    void keepsEverythingFromThePrefixOn() {
+    void keepsFramesAfterTruncatedPrefix() {
         for (int i = 0; i < 5; i++) {
             store("m" + i);
         }
@@ -175,8 +175,8 @@ abstract class MessageLogContract extends StoreFixture {
     }
 
     @Test
-    void isTheSameWhenOpenedAgain() {
-        append(frame(record(new Text("a", 0))));
+    void keepsFramesAfterReopen() {
+        append(frame(record(new TestMessage("a", 0))));
         append(frame(TERM_2, FrameKind.NO_OP, ByteBuffer.allocate(0)));
         LogBounds before = log().bounds();
         ByteBuffer payload = read(1).payload();
@@ -187,7 +187,7 @@ abstract class MessageLogContract extends StoreFixture {
     }
 
     @Test
-    void startsAnewWhereItIsTold() {
+    void resetsToGivenIndexAndPosition() {
         store("a");
         log().reset(100, 5000);
         assertEquals(100, log().bounds().firstIndex());
@@ -196,14 +196,14 @@ abstract class MessageLogContract extends StoreFixture {
         assertNull(log().read(1));
         reopen();
         assertEquals(99, log().bounds().lastIndex());
-        BatchRecord record = record(new Text("b", 0));
+        BatchRecord record = record(new TestMessage("b", 0));
         append(frame(record));
         assertEquals(100, log().bounds().lastIndex());
         assertEquals(100, log().indexOf(5000));
     }
 
     @Test
-    void keepsTheFactsOfTheStrategy() {
+    void persistsStrategyMetadata() {
         assertNull(log().meta().get("vote"));
         log().meta().put("vote", new byte[] {1, 2});
         log().meta().put("vote", new byte[] {3});

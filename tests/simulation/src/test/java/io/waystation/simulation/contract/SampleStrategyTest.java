@@ -17,36 +17,36 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The sample of {@code plugins/sample-strategy}. */
-class SampleStrategyTest extends LoneReplicaContract {
-    private final Path hold;
+/** Tests the sample strategy in {@code plugins/sample-strategy}. */
+class SampleStrategyTest extends StandaloneReplicaContract {
+    private final Path holdFile;
 
-    SampleStrategyTest(@TempDir Path folder) {
-        super(new HoldStrategy(folder.resolve("hold")));
-        hold = folder.resolve("hold");
+    SampleStrategyTest(@TempDir Path directory) {
+        super(new HoldStrategy(directory.resolve("hold")));
+        holdFile = directory.resolve("hold");
     }
 
     @Test
-    void takesNothingWhileTheHoldIsThere() throws IOException {
+    void refusesProposalsWhileHoldFileExists() throws IOException {
         replica.start();
-        Files.createFile(hold);
+        Files.createFile(holdFile);
         LogBounds before = replica.log.bounds();
 
         WaystationException refusal =
                 assertThrows(WaystationException.class, () -> replica.propose());
         assertEquals(Category.RETRY, refusal.category());
-        assertTrue(String.valueOf(refusal.getMessage()).contains(hold.toString()));
+        assertTrue(String.valueOf(refusal.getMessage()).contains(holdFile.toString()));
         assertEquals(before, replica.log.bounds());
 
-        Files.delete(hold);
+        Files.delete(holdFile);
         replica.propose();
         assertEquals(before.lastIndex() + 1, replica.committedIndex);
     }
 
     @Test
-    void isMasterWhileTheHoldIsThereSoThatItCanBeRead() throws IOException {
-        Files.createFile(hold);
+    void becomesMasterWhileHoldFileExists() throws IOException {
+        Files.createFile(holdFile);
         replica.start();
-        assertEquals("master", replica.told.getLast());
+        assertEquals("master", replica.events.getLast());
     }
 }

@@ -2,7 +2,7 @@ package io.waystation.simulation.contract;
 
 import io.waystation.broker.single.SingleReplicationStrategy;
 
-class SingleReplicaTest extends LoneReplicaContract {
+class SingleReplicaTest extends StandaloneReplicaContract {
     SingleReplicaTest() {
         super(new SingleReplicationStrategy());
     }

@@ -32,7 +32,10 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A store on a folder, and what the contracts do with it again and again. */
+/**
+ * Base class of the store contract tests. It opens a store in a temporary directory and provides
+ * common operations on it.
+ */
 abstract class StoreFixture {
     static final GroupName GROUP = new GroupName("group-a");
     static final Term TERM_1 = Term.of(0, 0, 1);
@@ -43,7 +46,7 @@ abstract class StoreFixture {
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
-    Path folder;
+    Path directory;
 
     @SuppressWarnings("NullAway.Init")
     GroupStore store;
@@ -54,11 +57,11 @@ abstract class StoreFixture {
 
     abstract GroupStoreProvider provider();
 
-    private final GroupStoreProvider opened = provider();
+    private final GroupStoreProvider storeProvider = provider();
 
     @BeforeEach
     void open() {
-        store = opened.open(GROUP, folder.resolve("store"));
+        store = storeProvider.open(GROUP, directory.resolve("store"));
     }
 
     @AfterEach
@@ -72,34 +75,34 @@ abstract class StoreFixture {
     }
 
     GroupStore openAt(Path other) {
-        return opened.open(GROUP, other);
+        return storeProvider.open(GROUP, other);
     }
 
     MessageLog log() {
         return store.log();
     }
 
-    void at(long newTimeMs) {
+    void setTime(long newTimeMs) {
         timeMs = newTimeMs;
     }
 
-    /** A message of the queue of all tests, for a record at the end of the log. */
-    static final class Text {
+    /** A test message for the queue that all contract tests share. */
+    static final class TestMessage {
         final String body;
         final int tagsHash;
         final long[] keys;
 
-        Text(String body, int tagsHash, long... keys) {
+        TestMessage(String body, int tagsHash, long... keys) {
             this.body = body;
             this.tagsHash = tagsHash;
             this.keys = keys;
         }
     }
 
-    /** A record that goes to the end of the log. */
-    BatchRecord record(Text... messages) {
+    /** Builds a record with the given messages, positioned at the end of the log. */
+    BatchRecord record(TestMessage... messages) {
         builder.begin(log().bounds().endPosition(), timeMs);
-        for (Text message : messages) {
+        for (TestMessage message : messages) {
             byte[] body = message.body.getBytes(StandardCharsets.UTF_8);
             long[] keys = message.keys;
             ByteBuffer out =
@@ -114,7 +117,7 @@ abstract class StoreFixture {
         return builder.finish();
     }
 
-    /** As {@link #record}, with one entry that is no message. */
+    /** Builds a record with a single non-message entry, positioned at the end of the log. */
     BatchRecord recordOf(int kind, String body) {
         builder.begin(log().bounds().endPosition(), timeMs);
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
@@ -127,7 +130,7 @@ abstract class StoreFixture {
         return frame(TERM_1, FrameKind.RECORD, record.bytes());
     }
 
-    /** A frame that goes to the end of the log. */
+    /** Builds a frame with the next index of the log. */
     LogFrame frame(Term term, FrameKind kind, ByteBuffer payload) {
         return new LogFrame(log().bounds().lastIndex() + 1, term, kind, payload);
     }
@@ -148,8 +151,11 @@ abstract class StoreFixture {
         }
     }
 
-    /** Appends and applies one record with these messages; gives the position of the first. */
-    long store(Text... messages) {
+    /**
+     * Appends and applies one record with the given messages, and returns the position of the first
+     * message.
+     */
+    long store(TestMessage... messages) {
         BatchRecord record = record(messages);
         append(frame(record));
         apply(NO_CHANGES);
@@ -157,14 +163,14 @@ abstract class StoreFixture {
     }
 
     long store(String... bodies) {
-        Text[] messages = new Text[bodies.length];
+        TestMessage[] messages = new TestMessage[bodies.length];
         for (int i = 0; i < bodies.length; i++) {
-            messages[i] = new Text(bodies[i], 0);
+            messages[i] = new TestMessage(bodies[i], 0);
         }
         return store(messages);
     }
 
-    /** Applies the next frame as it is in the log. */
+    /** Applies the next unapplied frame of the log together with the given state changes. */
     void apply(StateChanges changes) {
         long index = store.appliedIndex() + 1;
         LogFrame frame = Objects.requireNonNull(log().read(index), "frame " + index);

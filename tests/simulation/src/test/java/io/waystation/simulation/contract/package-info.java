@@ -1,4 +1,7 @@
-/** What the SPI promises of stores, as tests that every store runs. */
+/**
+ * Contract tests of the SPI, which run against the store implementations and replication
+ * strategies.
+ */
 @NullMarked
 package io.waystation.simulation.contract;
 

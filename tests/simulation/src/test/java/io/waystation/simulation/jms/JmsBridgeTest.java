@@ -52,14 +52,14 @@ final class JmsBridgeTest {
 
     @Test
     void eachMessageCrossesOnceDespiteCrashes() {
-        node.chances = DelayedStrategy.Chances.ROUGH;
+        node.faultRates = DelayedStrategy.Chances.ROUGH;
         for (int i = 0; i < 100; i++) {
             client.send(message(QUEUE, "jms-" + i));
             sendByRocketMq(ByteBuffer.wrap(("rocketmq-" + i).getBytes(StandardCharsets.UTF_8)), 0);
-            node.pass(node.random.nextInt(80));
+            node.advanceTime(node.random.nextInt(80));
             node.crash();
         }
-        node.pass(3_000);
+        node.advanceTime(3_000);
         List<String> inTopic =
                 topic().stream()
                         .map(each -> StandardCharsets.UTF_8.decode(each.body()).toString())
@@ -77,7 +77,7 @@ final class JmsBridgeTest {
                         .with(CORRELATION_ID, "c")
                         .with(PROPERTIES, Map.of("DELAY", 3, "TAGS", "t")),
                 message(QUEUE, "b").with(TYPE, "x".repeat(40_000)));
-        node.pass(1_000);
+        node.advanceTime(1_000);
         assertEquals(
                 List.of(
                         Map.of(
@@ -107,12 +107,12 @@ final class JmsBridgeTest {
             deflater.deflate(compressed);
         }
         sendByRocketMq(compressed.flip(), SysFlag.COMPRESSED);
-        node.pass(100);
+        node.advanceTime(100);
         node.trim();
         node.disk = JmsNode.ALMOST_FULL;
-        node.pass(2_000);
+        node.advanceTime(2_000);
         client.configure(QUEUE, "bytesMax", 0L);
-        node.pass(2_000);
+        node.advanceTime(2_000);
         JmsFields delivery = client.receive(client.open(QUEUE), 1).getFirst();
         assertEquals(
                 MessageLimits.BODY_BYTES_MAX,
@@ -133,7 +133,10 @@ final class JmsBridgeTest {
                 JmsError.INVALID_REQUEST, () -> client.configure(second, "rocketmqTopic", "a.b"));
     }
 
-    /** The outcome does not matter: the tests compare with what the topic holds. */
+    /**
+     * Sends a RocketMQ message to the linked topic. The result is ignored, because the tests
+     * compare against the topic's contents.
+     */
     private void sendByRocketMq(ByteBuffer body, int systemFlag) {
         node.engine.send(
                 new SendCommand(

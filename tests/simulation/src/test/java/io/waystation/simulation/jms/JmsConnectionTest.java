@@ -101,7 +101,7 @@ final class JmsConnectionTest {
                 () -> other.call(SET_CLIENT_ID, fields(CLIENT_ID, "app")));
         assertFails(JmsError.INVALID_DESTINATION, () -> other.open(TEMPORARY));
 
-        client.goAway(20_000);
+        client.disconnectFor(20_000);
         assertFails(JmsError.ROLLED_BACK, () -> client.call(COMMIT, fields(DELIVERY_IDS, held)));
         assertFails(
                 JmsError.ROLLED_BACK,
@@ -125,7 +125,7 @@ final class JmsConnectionTest {
                 client.start(SEND, messages(message(TEMPORARY, "a")));
         CompletableFuture<JmsFields> stored = client.start(SEND, messages(message(QUEUE, "b")));
         node.await(() -> node.hasRows(Table.AVAILABLE));
-        client.goAway(20_000);
+        client.disconnectFor(20_000);
         other.call(CREATE_DESTINATION, fields(DESTINATION, TEMPORARY));
         assertFalse(stored.isDone());
         node.await(stored::isDone);
@@ -161,10 +161,10 @@ final class JmsConnectionTest {
                         .with(TIMEOUT_MS, 5_000L)
                         .with(DELIVERY_IDS, ids(client.receive(client.open(QUEUE), 1)));
         Stream.of(XA_START, XA_END, XA_PREPARE).forEach(operation -> client.call(operation, work));
-        client.goAway(1_000_000);
-        node.pass(20_000);
+        client.disconnectFor(1_000_000);
+        node.advanceTime(20_000);
         node.trim();
-        node.pass(100);
+        node.advanceTime(100);
         node.crash();
         long consumer = other.open(QUEUE);
         assertEquals(List.of(), other.consume(consumer));
@@ -183,7 +183,7 @@ final class JmsConnectionTest {
         JmsFields work = messages(message(QUEUE, "out")).with(XID, BRANCH).with(TIMEOUT_MS, 5_000L);
         Stream.of(XA_START, XA_END).forEach(operation -> client.call(operation, work));
         assertFails(JmsError.XID_DUPLICATE, () -> other.call(XA_START, work));
-        node.pass(6_000);
+        node.advanceTime(6_000);
         assertFails(JmsError.ROLLED_BACK, () -> client.call(XA_PREPARE, work));
         node.assertEmpty();
     }
@@ -219,9 +219,9 @@ final class JmsConnectionTest {
                 node.crash();
             }
         }
-        client.goAway(1_000_000);
-        other.goAway(1_000_000);
-        node.pass(20_000);
+        client.disconnectFor(1_000_000);
+        other.disconnectFor(1_000_000);
+        node.advanceTime(20_000);
         ModelClient admin = node.connect();
         admin.call(XA_RECOVER, new JmsFields())
                 .get(ITEMS)
@@ -258,7 +258,7 @@ final class JmsConnectionTest {
     }
 
     @Test
-    void limitsWhatAUserStoresWithoutPermission() {
+    void limitsStorageOfUserWithoutPermissions() {
         Permissions none = new Permissions(Map.of());
         ModelClient guest =
                 node.connect(new Caller(new ClientRights("guest", "secret", false, none, none)));

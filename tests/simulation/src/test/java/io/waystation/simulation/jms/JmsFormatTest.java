@@ -85,9 +85,9 @@ final class JmsFormatTest {
         client.open(durable);
         ModelClient lost = node.connect();
         assertFails(JmsError.XID_UNKNOWN, () -> lost.call(XA_PREPARE, branch));
-        lost.goAway(1_000_000);
+        lost.disconnectFor(1_000_000);
         node.trim();
-        node.pass(3_000);
+        node.advanceTime(3_000);
         client.send(
                 message(QUEUE, "urgent").with(PRIORITY, 9).with(EXPIRATION, Long.MAX_VALUE),
                 message(QUEUE, "delayed").with(DELIVERY_TIME, node.clock.wallMs() + 5_000),
@@ -99,7 +99,7 @@ final class JmsFormatTest {
         client.manage(
                 JmsCommand.REPUBLISH,
                 messages(message(JmsAddress.topic("unsubscribed"), "republished")));
-        node.pass(500);
+        node.advanceTime(500);
         assertEquals(
                 List.of(Table.DELETED),
                 Stream.of(Table.values()).filter(table -> !node.hasRows(table)).toList());
@@ -135,7 +135,7 @@ final class JmsFormatTest {
                                                                         .decode(records.get(i)))))
                                 .toList());
         node.committed.commit(node.store.log(), records.size());
-        node.pass(20_000);
+        node.advanceTime(20_000);
         ModelClient client = node.connect();
         client.call(XA_COMMIT, branch);
         assertEquals(

@@ -43,9 +43,12 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A group with JMS under the simulator. Its disk outlives crashes and sometimes refuses writes. */
+/**
+ * A simulated broker group with the JMS service. Its disk survives crashes and occasionally refuses
+ * writes.
+ */
 final class JmsNode implements GroupEvents {
-    /** Inside the reserve, where sends are refused. */
+    /** A disk usage whose free space is below the reserve, so that sends are refused. */
     static final DiskUsage ALMOST_FULL = new DiskUsage(1L << 40, 900L << 20);
 
     private static final Path DIRECTORY = Path.of("g");
@@ -57,7 +60,7 @@ final class JmsNode implements GroupEvents {
     final SplittableRandom random;
     final CommittedLog committed = new CommittedLog(record -> {});
     final List<ModelClient> clients = new ArrayList<>();
-    DelayedStrategy.Chances chances = DelayedStrategy.Chances.CALM;
+    DelayedStrategy.Chances faultRates = DelayedStrategy.Chances.CALM;
     UnaryOperator<GroupStore> storeFault = store -> store;
     DiskUsage disk = DiskUsage.UNLIMITED;
     SimulatedEnvironment environment;
@@ -93,18 +96,21 @@ final class JmsNode implements GroupEvents {
         clients.forEach(ModelClient::dropSocket);
     }
 
-    void pass(long ms) {
+    void advanceTime(long ms) {
         loop.runUntil(loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(ms));
     }
 
     void await(BooleanSupplier condition) {
         for (int waitedMs = 0; !condition.getAsBoolean(); waitedMs++) {
             assertTrue(waitedMs < 120_000, "no progress");
-            pass(1);
+            advanceTime(1);
         }
     }
 
-    /** Lets retention delete all that it may. */
+    /**
+     * Requests a trim of the entire applied log, so that retention deletes as much as it is allowed
+     * to.
+     */
     void trim() {
         trim(store.status().appliedPosition());
     }
@@ -121,9 +127,9 @@ final class JmsNode implements GroupEvents {
                 });
     }
 
-    /** Asserts that no row is left of any message. */
+    /** Asserts that the state contains no rows for any message. */
     void assertEmpty() {
-        pass(2_000);
+        advanceTime(2_000);
         assertEquals(
                 List.of(),
                 Stream.of(
@@ -141,7 +147,10 @@ final class JmsNode implements GroupEvents {
                         .toList());
     }
 
-    /** Returns an object that behaves like another, except for the result of one method. */
+    /**
+     * Returns a proxy that delegates to {@code real}, except that the named method returns the
+     * supplied result.
+     */
     static <T> T replacing(Class<T> type, T real, String name, Supplier<Object> result) {
         return type.cast(
                 Proxy.newProxyInstance(
@@ -183,7 +192,7 @@ final class JmsNode implements GroupEvents {
         service = new JmsService(engine, environment, executor, "elsewhere"::equals);
         strategy =
                 new DelayedStrategy(
-                        loop, random.split(), committed, OtherMaster.NONE, chances, () -> {});
+                        loop, random.split(), committed, OtherMaster.NONE, faultRates, () -> {});
         engine.attach(strategy, ReplicaPorts.ALONE);
     }
 

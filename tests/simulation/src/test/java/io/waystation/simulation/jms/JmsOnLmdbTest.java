@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** A backlog in the real store, where retention can stop in the middle of a record. */
+/** Tests a JMS backlog on the LMDB store, where retention can trim to the middle of a record. */
 @Tag("full")
 @Tag("simulation")
 final class JmsOnLmdbTest {
@@ -59,9 +59,9 @@ final class JmsOnLmdbTest {
                 client.call(ACKNOWLEDGE, fields(DELIVERY_IDS, ids(held)));
                 received.addAll(bodies(held));
                 node.trim();
-                node.pass(500);
+                node.advanceTime(500);
                 node.trim();
-                node.pass(500);
+                node.advanceTime(500);
                 node.store.close();
                 node.crash();
             }

@@ -114,7 +114,7 @@ final class JmsQueueTest {
         node.crash();
         long consumer = client.open(QUEUE);
         assertEquals(List.of(), client.consume(consumer));
-        node.pass(6_000);
+        node.advanceTime(6_000);
         assertEquals(List.of("late"), client.consume(consumer));
         assertEquals(1L, client.attribute(DLQ, "expired"));
         node.assertEmpty();
@@ -125,7 +125,7 @@ final class JmsQueueTest {
         long hourMs = 3_600_000;
         client.send(message(QUEUE, "valid").with(EXPIRATION, node.clock.wallMs() + hourMs));
         node.clock.jump(8 * hourMs);
-        node.pass(2_000);
+        node.advanceTime(2_000);
         node.clock.jump(-8 * hourMs);
         assertEquals(1, bulk(JmsCommand.RETRY, fields(DESTINATION, DLQ)));
         assertEquals(List.of("valid"), client.consume(client.open(QUEUE)));
@@ -152,7 +152,7 @@ final class JmsQueueTest {
         long consumer = client.open(QUEUE);
         client.call(ROLLBACK, fields(DELIVERY_IDS, ids(client.receive(consumer, 1))));
         assertEquals(List.of(), client.consume(consumer));
-        node.pass(3_500);
+        node.advanceTime(3_500);
         assertEquals(List.of("a"), client.consume(consumer));
     }
 
@@ -213,7 +213,7 @@ final class JmsQueueTest {
         node.crash();
         assertFails(JmsError.FULL, () -> client.send(message(QUEUE, "x"), message(QUEUE, "y")));
         node.disk = JmsNode.ALMOST_FULL;
-        node.pass(2_000);
+        node.advanceTime(2_000);
         assertFails(JmsError.FULL, () -> client.send(message(QUEUE, "z")));
         client.call(COMMIT, fields(TRANSACTION, 1L).with(COUNT, 1));
         assertEquals(List.of("staged"), client.consume(client.open(QUEUE)));
@@ -249,7 +249,7 @@ final class JmsQueueTest {
     void storesNothingBeforeTheUpgradeIsFinalized() {
         node.environment.setFeatures(ClusterFeatures.fixed(FeatureLevel.V1, null));
         assertFails(JmsError.UNSUPPORTED, () -> client.send(message(QUEUE, "a")));
-        node.pass(1_000);
+        node.advanceTime(1_000);
         assertFalse(node.hasRows(Table.FORMAT));
     }
 
@@ -261,7 +261,7 @@ final class JmsQueueTest {
         client.consume(client.open(DLQ));
         node.disk = JmsNode.ALMOST_FULL;
         for (int i = 0; i < 4; i++) {
-            node.pass(2_000);
+            node.advanceTime(2_000);
             node.trim(wanted);
         }
         assertEquals(wanted, node.store.status().trimmedPosition());

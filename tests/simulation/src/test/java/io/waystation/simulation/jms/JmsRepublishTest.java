@@ -29,7 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The JMS messages of a quarantined tail. */
+/** Tests reading and republishing the JMS messages of a quarantined log tail. */
 final class JmsRepublishTest {
     private static final JmsAddress QUEUE = JmsAddress.queue("Q");
 
@@ -50,7 +50,7 @@ final class JmsRepublishTest {
                 JmsOperation.SEND,
                 messages(message(QUEUE, "uncommitted")).with(JmsField.TRANSACTION, 1L));
         node.trim();
-        node.pass(3_000);
+        node.advanceTime(3_000);
 
         assertEquals(List.of("waiting", "delivered", "delayed"), bodies(0, mirrored));
     }
@@ -118,7 +118,7 @@ final class JmsRepublishTest {
         assertEquals(List.of(chunk + 1), bodies(0, 0).stream().map(String::length).toList());
         client.manage(
                 JmsCommand.DELETE_DESTINATION, new JmsFields().with(JmsField.DESTINATION, QUEUE));
-        node.pass(3_000);
+        node.advanceTime(3_000);
         assertFalse(node.hasRows(Table.PAYLOAD));
     }
 
@@ -190,7 +190,7 @@ final class JmsRepublishTest {
         Requests.assertFails(JmsError.FULL, () -> republish(1));
         client.configure(QUEUE, "messagesMax", 0L);
         node.crash();
-        node.pass(3_000);
+        node.advanceTime(3_000);
 
         republish(0);
         republish(1);

@@ -48,8 +48,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A producer, workers that consume and produce in local and XA transactions, and a final consumer,
- * through crashes, lost masterships, truncated logs, refused writes, lost sockets and retention.
+ * Simulates a producer, workers that consume and produce in local and XA transactions, and a final
+ * consumer. The injected faults are crashes, loss of mastership, log truncation, refused writes,
+ * dropped connections and retention trims.
  */
 @Tag("simulation")
 final class JmsSimulationTest {
@@ -131,7 +132,7 @@ final class JmsSimulationTest {
         Run run() {
             ModelClient producer = node.connect();
             producer.configure(IN, "deliveriesMax", 0L);
-            node.chances = DelayedStrategy.Chances.ROUGH;
+            node.faultRates = DelayedStrategy.Chances.ROUGH;
             node.crash();
             injectFaults();
             List<Worker> workers = List.of(new Worker(), new Worker());
@@ -139,12 +140,12 @@ final class JmsSimulationTest {
                 produce(producer);
                 workers.get(node.random.nextInt(2)).step();
             }
-            node.chances = DelayedStrategy.Chances.CALM;
+            node.faultRates = DelayedStrategy.Chances.CALM;
             node.crash();
             node.await(() -> sends.stream().allMatch(CompletableFuture::isDone));
-            node.pass(100);
-            workers.forEach(worker -> worker.client.goAway(1_000_000));
-            node.pass(JmsProtocol.FAILOVER_GRACE_MS + 5_000);
+            node.advanceTime(100);
+            workers.forEach(worker -> worker.client.disconnectFor(1_000_000));
+            node.advanceTime(JmsProtocol.FAILOVER_GRACE_MS + 5_000);
             ModelClient sink = node.connect();
             assertEquals(sent, sink.consume(sink.open(ORDERED)), "exactly once and in order");
             List<String> found = new ArrayList<>(sink.consume(sink.open(OUT)));
@@ -174,7 +175,7 @@ final class JmsSimulationTest {
         }
 
         private void injectFaults() {
-            if (!node.chances.losesMastership()) {
+            if (!node.faultRates.losesMastership()) {
                 return;
             }
             switch (node.random.nextInt(4)) {
@@ -191,7 +192,10 @@ final class JmsSimulationTest {
             node.loop.after(node.random.nextInt(120_000_000), this::injectFaults);
         }
 
-        /** Holds messages between its steps, so that the workers interleave. */
+        /**
+         * A transactional worker. It holds received messages between steps, so that the workers'
+         * transactions interleave.
+         */
         private final class Worker {
             final ModelClient client = node.connect();
             final long consumer = client.open(IN);

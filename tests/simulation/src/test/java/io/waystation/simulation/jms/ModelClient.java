@@ -46,7 +46,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A client that follows the protocol's failover rules, on a socket that loses what is in flight.
+ * A simulated JMS client that follows the protocol's failover rules. Its socket drops in-flight
+ * requests and responses when it is closed.
  */
 final class ModelClient {
     private static final long LATENCY_NS = 2_000_000;
@@ -63,7 +64,7 @@ final class ModelClient {
     long confirmedSequence;
     long lastDelivery;
     private long lastConsumer;
-    private long awayUntilNs;
+    private long offlineUntilNs;
 
     private record Pending(
             JmsOperation operation, JmsFields request, CompletableFuture<JmsFields> response) {}
@@ -151,8 +152,8 @@ final class ModelClient {
         socket.close();
     }
 
-    void goAway(long ms) {
-        awayUntilNs = node.loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(ms);
+    void disconnectFor(long ms) {
+        offlineUntilNs = node.loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(ms);
         dropSocket();
     }
 
@@ -176,15 +177,15 @@ final class ModelClient {
                     new JmsService.Response() {
                         @Override
                         public void succeeded(JmsFields result) {
-                            travel(() -> answered(pending, result));
+                            afterLatency(() -> onResponse(pending, result));
                         }
 
                         @Override
                         public void failed(WireException error) {
-                            travel(() -> refused(pending, error));
+                            afterLatency(() -> onError(pending, error));
                         }
                     };
-            travel(
+            afterLatency(
                     () ->
                             node.service.submit(
                                     new JmsRequest(
@@ -193,7 +194,7 @@ final class ModelClient {
                                     response));
         }
 
-        private void answered(Pending pending, JmsFields result) {
+        private void onResponse(Pending pending, JmsFields result) {
             unanswered.remove(pending);
             pending.response.complete(result);
             confirmedSequence = Math.max(confirmedSequence, pending.request.get(SEQUENCE, 0L));
@@ -204,7 +205,7 @@ final class ModelClient {
             }
         }
 
-        private void refused(Pending pending, WireException error) {
+        private void onError(Pending pending, WireException error) {
             if (error.responseCode() == JmsError.RECONNECT.code()) {
                 close();
             } else if (pending.operation == CONNECT) {
@@ -215,7 +216,7 @@ final class ModelClient {
             }
         }
 
-        private void travel(Runnable arrival) {
+        private void afterLatency(Runnable arrival) {
             node.loop.after(
                     LATENCY_NS,
                     () -> {
@@ -227,7 +228,7 @@ final class ModelClient {
 
         @Override
         public void deliver(JmsFields deliveries) {
-            travel(
+            afterLatency(
                     () -> {
                         for (JmsFields delivery : deliveries.get(ITEMS)) {
                             assertTrue(
@@ -254,7 +255,7 @@ final class ModelClient {
             if (isOpen) {
                 isOpen = false;
                 node.loop.after(
-                        Math.max(LATENCY_NS, awayUntilNs - node.loop.nowNs()),
+                        Math.max(LATENCY_NS, offlineUntilNs - node.loop.nowNs()),
                         ModelClient.this::reconnect);
             }
         }

@@ -35,7 +35,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Consumers that request more than they read, or than fits in memory. */
+/**
+ * Tests back pressure on clients that request more data than they read, or more than fits in the
+ * broker's memory.
+ */
 final class BackPressureTest {
     private static final int REQUESTS = 64;
     private static final int MESSAGES = 31;
@@ -103,7 +106,7 @@ final class BackPressureTest {
     }
 
     @Test
-    void consumersThatStopReadingHarmNobody() throws IOException {
+    void stalledConsumersDoNotBlockOtherClients() throws IOException {
         broker.ok(send("T", LARGEST_BODY, ""));
         for (int i = 0; i < 4; i++) {
             assertNotEquals(-1, open("pull", "g", 32).getInputStream().read());
@@ -115,7 +118,7 @@ final class BackPressureTest {
     }
 
     @Test
-    void producersThatStopInsideAFrameHarmNobody() throws IOException {
+    void producersStalledMidFrameDoNotBlockOtherClients() throws IOException {
         byte[] frame = frame(send("T", LARGEST_BODY, ""));
         for (int i = 0; i < 4; i++) {
             open("pull", "g", 0).getOutputStream().write(frame, 0, frame.length - 1);

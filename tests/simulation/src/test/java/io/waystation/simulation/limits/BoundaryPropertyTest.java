@@ -33,8 +33,9 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
- * After any request the group still sends, retries, schedules and restarts, and everything it has
- * stored can be decoded. {@code -Dseed=} sets the first seed, {@code -Dseeds=} their number.
+ * Tests that after any request the group can still send, retry, schedule and restart, and that all
+ * stored messages can be decoded. {@code -Dseed=} sets the first seed and {@code -Dseeds=} the
+ * number of seeds.
  */
 @Tag("simulation")
 final class BoundaryPropertyTest {
@@ -56,7 +57,7 @@ final class BoundaryPropertyTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void noRequestHarmsTheGroup(long seed, @TempDir Path directory) throws Exception {
+    void groupStaysHealthyAfterAnyRequest(long seed, @TempDir Path directory) throws Exception {
         BoundaryRequests requests = new BoundaryRequests(seed);
         try (OneBroker broker = new OneBroker(directory)) {
             for (int round = 0; round < ROUNDS; round++) {

@@ -52,22 +52,27 @@ final class BoundaryRequests {
                          + " CLUSTER POP_CK 1ST_POP_TIME UNIQ_KEY KEYS TAGS")
                             .split(" "));
 
-    /** Fields for which 0, and 1, is a valid value. */
+    /** The request fields whose valid default value is 0. */
     private static final List<String> ZEROS =
             List.of(
                     "queueId queueOffset flag reconsumeTimes delayLevel initMode subVersion timestamp beginTimestamp index topicSysFlag"
                             .split(" "));
 
+    /** The request fields whose valid default value is 1. */
     private static final List<String> ONES =
             List.of(
                     "bornTimestamp bornTime commitOffset defaultTopicQueueNums maxReconsumeTimes readQueueNums writeQueueNums maxNum count"
                             .split(" "));
+
     private static final List<String> SEND_V2_FIELDS =
             List.of(
                     "producerGroup topic defaultTopic defaultTopicQueueNums queueId sysFlag bornTimestamp flag properties reconsumeTimes unitMode maxReconsumeTimes batch"
                             .split(" "));
 
-    /** Codes that write to the log are chosen more often. */
+    /**
+     * The request codes that write to the log. The generator picks these more often than other
+     * codes.
+     */
     static final List<Integer> WRITING =
             List.of(
                     RequestCode.SEND_MESSAGE,
@@ -95,7 +100,10 @@ final class BoundaryRequests {
             List.of("T", "T", "t".repeat(127), "%RETRY%g", "%DLQ%" + "g".repeat(250));
     private final List<String> groups = List.of("g", "g".repeat(120), "g".repeat(255));
 
-    /** By request code: fields from earlier responses that make such a request succeed. */
+    /**
+     * Field values from earlier responses that make a follow-up request succeed, keyed by the
+     * follow-up's request code.
+     */
     private final Map<Integer, Map<String, Object>> followUps = new HashMap<>();
 
     BoundaryRequests(long seed) throws IllegalAccessException {
@@ -124,7 +132,7 @@ final class BoundaryRequests {
         for (int i = 0; i < SEND_V2_FIELDS.size(); i++) {
             request.add(Character.toString('a' + i), fields.get(SEND_V2_FIELDS.get(i)).toString());
         }
-        // Long polls would only make the test wait.
+        // Long polling is disabled because it would only slow down the test.
         return request.add("suspendTimeoutMillis", 0)
                 .add("pollTime", 0)
                 .withBody(requestBody(code, fields));
@@ -241,7 +249,7 @@ final class BoundaryRequests {
         };
     }
 
-    /** One object that is a valid body of every request with a JSON body. */
+    /** Returns a JSON object that is a valid body for every request type with a JSON body. */
     private String json(Map<String, Object> fields) {
         String common =
                 """

@@ -44,7 +44,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
-/** Requests of older clients and of clients in other languages. */
+/** Tests requests from older RocketMQ clients and from clients in other languages. */
 final class ClientDialectTest {
     private static final int V4_9_8 = 409;
 

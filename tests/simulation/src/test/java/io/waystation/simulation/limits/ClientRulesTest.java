@@ -33,7 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** The settings {@code broker.message.bytesMax} and {@code broker.autoCreateGroup}. */
+/** Tests the settings {@code broker.message.bytesMax} and {@code broker.autoCreateGroup}. */
 final class ClientRulesTest {
 
     private static final int MAX = MessageLimits.BODY_BYTES_MAX;
@@ -54,7 +54,8 @@ final class ClientRulesTest {
         String largest = "L".repeat(MAX);
         try (OneBroker broker = broker(true, FeatureLevel.LATEST)) {
             broker.expect(ResponseCode.MESSAGE_ILLEGAL, send("T", largest + "x", ""));
-            // Almost fills a response, so that the next message makes the largest possible frame.
+            // This message almost fills a response, so adding the next message produces the largest
+            // possible frame.
             broker.ok(send("T", "s".repeat(DEFAULT - 1024), ""));
             broker.ok(send("T", largest, property("KEYS", "k") + property("DELAY", 1)));
 
@@ -99,7 +100,8 @@ final class ClientRulesTest {
     void withoutAutomaticCreationOnlyExistingGroupsAndToolsConsume() {
         try (OneBroker broker = broker(false, FeatureLevel.LATEST)) {
             broker.ok(heartbeat("client", "g", "T", "TAG", "*"));
-            // Committed after anything that the heartbeat wrote.
+            // This send is committed after any entry that the heartbeat wrote, so it acts as a
+            // barrier.
             broker.ok(send("T", "body", ""));
 
             for (RemotingCommand request :

@@ -31,7 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The automatic restart of a group that has failed. */
+/** Tests the automatic restart of a failed broker group. */
 final class GroupRestartTest {
     private final AtomicInteger opened = new AtomicInteger();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -51,7 +51,7 @@ final class GroupRestartTest {
                 NodeThreads threads = new NodeThreads()) {
             NodeServices node =
                     new NodeServices(
-                            (name, path) -> watched(real.open(name, path), failsFsync),
+                            (name, path) -> intercepted(real.open(name, path), failsFsync),
                             nameServer.registry(),
                             new ClientZones("", () -> ZoneNetworks.NONE),
                             () -> AccessRules.NONE,
@@ -69,7 +69,7 @@ final class GroupRestartTest {
         assertEquals(expectedOpens, opened.get());
     }
 
-    private GroupStore watched(GroupStore store, boolean failsFsync) {
+    private GroupStore intercepted(GroupStore store, boolean failsFsync) {
         opened.incrementAndGet();
         return (GroupStore)
                 Proxy.newProxyInstance(

@@ -23,7 +23,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
-/** Client 4.9.8 reads every error code of an offset query as "no offset" and skips its backlog. */
+/**
+ * Tests offset queries from clients that misread errors. RocketMQ client 4.9.8 treats every error
+ * code as "no offset" and skips its backlog.
+ */
 final class OffsetQueryTest {
     private static final int V4_9_8 = 409;
 

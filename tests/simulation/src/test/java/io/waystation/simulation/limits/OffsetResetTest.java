@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 
-/** How an offset reset reaches running consumers. */
+/** Tests how an offset reset reaches running consumers. */
 final class OffsetResetTest {
     private OneBroker broker;
 
@@ -148,7 +148,7 @@ final class OffsetResetTest {
     private void restart() {
         broker.reopen();
         broker.attach();
-        // The first write waits until the mastership has fully begun.
+        // This send blocks until the new master is fully initialized.
         broker.ok(send("Other", "a", ""));
     }
 

@@ -54,7 +54,7 @@ import java.util.function.Supplier;
 
 /** A standalone broker on a real store, with a name server and one client connection. */
 final class OneBroker implements AutoCloseable {
-    /** Guards against hanging only. */
+    /** The timeout of all requests and waits. It only prevents a test from hanging. */
     static final int TIMEOUT_MS = Integer.getInteger("limits.timeoutMs", 120_000);
 
     /** Exceptions that escaped from the broker's tasks. */
@@ -63,7 +63,7 @@ final class OneBroker implements AutoCloseable {
     /** The bodies of the offset resets that the broker has sent to the client. */
     final Queue<String> resets = new ConcurrentLinkedQueue<>();
 
-    /** Takes effect at the next {@link #reopen}. */
+    /** The cluster features of the broker. A change takes effect at the next {@link #reopen}. */
     ClusterFeatures features;
 
     private static final GroupSetup.Topics DEFAULT_RULES = new GroupSetup.Topics(true, 4);
@@ -204,7 +204,7 @@ final class OneBroker implements AutoCloseable {
         return client.connect(address(), TIMEOUT_MS).join();
     }
 
-    /** Returns the response, which need not be released. */
+    /** Sends a request and returns the response. The caller need not release the response. */
     RemotingCommand call(RemotingCommand request) {
         return start(request).join();
     }
@@ -239,7 +239,10 @@ final class OneBroker implements AutoCloseable {
         return receive(() -> Requests.pull("reader", topic, 0, offset)).getFirst();
     }
 
-    /** The subjects of the alarms for items that are set aside. */
+    /**
+     * Returns the subjects of the {@code SET_ASIDE} alarms, which report items that the broker
+     * could not process.
+     */
     List<String> setAside() {
         RemotingCommand runtime = ok(RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO));
         return ReplicaAlarm.listIn(TextTable.decode(runtime.bodyBytes())).stream()
@@ -248,12 +251,16 @@ final class OneBroker implements AutoCloseable {
                 .toList();
     }
 
-    void await(String what, BooleanSupplier condition) {
+    void await(String description, BooleanSupplier condition) {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
         while (!condition.getAsBoolean()) {
             assertTrue(
                     System.nanoTime() - deadlineNs < 0,
-                    () -> "Timed out waiting for " + what + "; first failure: " + failures.peek());
+                    () ->
+                            "Timed out waiting for "
+                                    + description
+                                    + "; first failure: "
+                                    + failures.peek());
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
     }

@@ -26,11 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Single requests at a limit, which must neither stop the group nor block other messages. */
+/**
+ * Tests that a single request at a size or value limit neither stops the group nor blocks other
+ * messages.
+ */
 final class PoisonInputTest {
     private static final String LARGE_VALUE = "x".repeat(32_625);
 
-    /** What RocketMQ's producer sends for one large user property. */
+    /** The properties that RocketMQ's producer sends for a message with one large user property. */
     static final String LARGE_PROPERTIES =
             property("large", LARGE_VALUE)
                     + property("UNIQ_KEY", "A".repeat(56))

@@ -91,7 +91,7 @@ final class PopSemanticsTest {
     void aResetReplaysOpenDeliveries() {
         broker.ok(send("T", "a", ""));
         broker.ok(pop("g", "T", HOUR_MS));
-        // Commits the delivery as well.
+        // This send ensures that the preceding POP delivery is committed too.
         broker.ok(send("Other", "x", ""));
         var waiting = broker.start(waiting(pop("g", "T", HOUR_MS)));
 
@@ -158,7 +158,7 @@ final class PopSemanticsTest {
 
     @Test
     void oneRequestSkipsThousandsOfFilteredMessages() {
-        sendUnwanted();
+        sendNonMatching();
         broker.ok(send("T", "wanted", property("k", 1)));
         assertEquals(List.of("wanted"), bodies(broker.ok(filtered())));
     }
@@ -168,7 +168,7 @@ final class PopSemanticsTest {
     @Tag("simulation")
     void findsAMatchBehind300000Messages() {
         for (int i = 0; i < 30; i++) {
-            sendUnwanted();
+            sendNonMatching();
         }
         broker.ok(send("T", "wanted", property("k", 1)));
         reportDuration(
@@ -214,7 +214,10 @@ final class PopSemanticsTest {
         assertFalse(broker.ok(notification()).requiredBoolean("hasMsg"));
     }
 
-    /** Prints the figure for docs/benchmarks.md; the limit only catches gross regressions. */
+    /**
+     * Runs the work and prints its duration for docs/benchmarks.md. The time limit only catches
+     * gross regressions.
+     */
     private static void reportDuration(String subject, Duration limit, Executable work) {
         long startNs = System.nanoTime();
         assertTimeout(limit, work);
@@ -227,7 +230,7 @@ final class PopSemanticsTest {
         broker.attach();
     }
 
-    private void sendUnwanted() {
+    private void sendNonMatching() {
         ByteBuffer batch = ByteBuffer.allocate(1 << 20);
         for (int i = 0; i < 10_000; i++) {
             BatchBody.append(

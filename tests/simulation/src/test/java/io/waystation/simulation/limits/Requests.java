@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Valid requests of the remoting protocol, for tests to vary. */
+/** Builds valid remoting protocol requests that tests can modify. */
 final class Requests {
     private Requests() {}
 
@@ -45,7 +45,7 @@ final class Requests {
                 .add("subVersion", 0);
     }
 
-    /** A pull that also commits offset 1. */
+    /** Builds a pull request that also commits offset 1. */
     static RemotingCommand committingPull(String group, String topic) {
         return with(with(pull(group, topic, 0, 0), "sysFlag", 5), "commitOffset", 1);
     }
@@ -59,7 +59,10 @@ final class Requests {
                 .add("initMode", 0);
     }
 
-    /** A negative delay level sends the message to the dead-letter topic. */
+    /**
+     * Builds a send-back request. A negative delay level sends the message to the dead-letter
+     * topic.
+     */
     static RemotingCommand sendBack(String group, StoredMessage message, int delayLevel) {
         return RemotingCommand.request(RequestCode.CONSUMER_SEND_MSG_BACK)
                 .add("group", group)
@@ -99,7 +102,9 @@ final class Requests {
         return request.remove(field).add(field, value.toString());
     }
 
-    /** The same request from a client of another language or protocol version. */
+    /**
+     * Returns a copy of a request as sent by a client with the given language and protocol version.
+     */
     static RemotingCommand fromClient(int language, int version, RemotingCommand request) {
         RemotingCommand binary = RemotingCommand.request(request.code(), Serialization.BINARY);
         request.forEachField(binary::add);
@@ -123,7 +128,10 @@ final class Requests {
         return StandardCharsets.UTF_8.decode(message.body()).toString();
     }
 
-    /** The messages of a response; fails on one that RocketMQ's clients cannot decode. */
+    /**
+     * Returns the messages of a response. Fails the test if RocketMQ's clients could not decode one
+     * of them.
+     */
     static List<StoredMessage> messages(RemotingCommand response) {
         ByteBuffer in = ByteBuffer.wrap(response.bodyBytes());
         List<StoredMessage> messages = new ArrayList<>();
@@ -140,7 +148,7 @@ final class Requests {
         return messages(response).stream().map(Requests::body).toList();
     }
 
-    /** A negative time resets to the end of each queue. */
+    /** Builds an offset reset request. A negative time resets to the end of each queue. */
     static RemotingCommand reset(String group, String topic, long timeMs) {
         return RemotingCommand.request(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET)
                 .add("group", group)

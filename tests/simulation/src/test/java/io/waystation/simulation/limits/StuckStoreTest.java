@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Opens a store that release fe3234f could no longer serve. */
+/** Tests recovery of a store that build fe3234f wrote and could then no longer serve. */
 final class StuckStoreTest {
     @Test
     void recoversEverythingThatWasAcknowledged(@TempDir Path directory) throws IOException {
@@ -62,7 +62,10 @@ final class StuckStoreTest {
         }
     }
 
-    /** Writes the fixture to the given directory when run on the classes of fe3234f. */
+    /**
+     * Writes the test fixture to the given directory. Must be run against the classes of build
+     * fe3234f.
+     */
     public static void main(String[] arguments) {
         try (OneBroker broker = new OneBroker(Path.of(arguments[0]))) {
             broker.ok(send("Orders", "large", PoisonInputTest.LARGE_PROPERTIES));

@@ -28,7 +28,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** What RocketMQ's dashboard, exporter and proxy read from a broker. */
+/** Tests the requests that RocketMQ's dashboard, exporter and proxy send to a broker. */
 final class ToolRequestsTest {
     private OneBroker broker;
 

@@ -19,27 +19,27 @@ import org.junit.jupiter.api.Test;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** What a strategy owes the broker, in a group that has one replica. */
-abstract class LoneReplicaContract {
-    final LoneReplica replica;
+/** Contract tests that a replication strategy must pass in a group with a single replica. */
+abstract class StandaloneReplicaContract {
+    final StandaloneReplicaFixture replica;
 
-    LoneReplicaContract(ReplicationStrategy strategy) {
-        replica = new LoneReplica(strategy);
+    StandaloneReplicaContract(ReplicationStrategy strategy) {
+        replica = new StandaloneReplicaFixture(strategy);
     }
 
     @Test
-    void isMasterOnceItsWholeLogIsCommitted() {
+    void becomesMasterOnceEntireLogIsCommitted() {
         Term before = Term.of(0, 0, 7);
-        ByteBuffer nothing = ByteBuffer.allocate(0);
+        ByteBuffer empty = ByteBuffer.allocate(0);
         for (int index = 1; index <= 3; index++) {
-            LogFrame frame = new LogFrame(index, before, FrameKind.NO_OP, nothing);
+            LogFrame frame = new LogFrame(index, before, FrameKind.NO_OP, empty);
             replica.log.append(List.of(frame), () -> {});
         }
 
         replica.start();
 
-        assertTrue(replica.committedIndex >= 3, replica.told::toString);
-        assertEquals("master", replica.told.getLast(), replica.told::toString);
+        assertTrue(replica.committedIndex >= 3, replica.events::toString);
+        assertEquals("master", replica.events.getLast(), replica.events::toString);
         assertTrue(replica.term().compareTo(before) > 0, replica.term()::toString);
     }
 
@@ -47,14 +47,14 @@ abstract class LoneReplicaContract {
     void isNotMasterBeforeItsTermIsDurable() {
         replica.isDiskSlow = true;
         replica.start();
-        assertEquals(List.of(), replica.told);
+        assertEquals(List.of(), replica.events);
 
         replica.force();
-        assertEquals("master", replica.told.getLast(), replica.told::toString);
+        assertEquals("master", replica.events.getLast(), replica.events::toString);
     }
 
     @Test
-    void appendsWhatIsProposedAtItsPlace() {
+    void appendsProposedRecordAtItsPosition() {
         replica.start();
         LogBounds before = replica.log.bounds();
 
@@ -66,27 +66,27 @@ abstract class LoneReplicaContract {
         assertEquals(replica.term(), frame.term());
         assertEquals(record.bytes(), frame.payload());
         assertEquals(record.endPosition(), replica.log.bounds().endPosition());
-        assertTrue(replica.committedIndex >= frame.index(), replica.told::toString);
+        assertTrue(replica.committedIndex >= frame.index(), replica.events::toString);
     }
 
     @Test
     void commitsNothingBeforeItIsDurable() {
         replica.start();
         long before = replica.committedIndex;
-        replica.told.clear();
+        replica.events.clear();
         replica.isDiskSlow = true;
 
         replica.propose();
         replica.propose();
-        assertEquals(List.of(), replica.told);
+        assertEquals(List.of(), replica.events);
 
         replica.force();
         assertEquals(replica.log.bounds().lastIndex(), replica.committedIndex);
-        assertTrue(replica.committedIndex >= before + 2, replica.told::toString);
+        assertTrue(replica.committedIndex >= before + 2, replica.events::toString);
     }
 
     @Test
-    void aFullDiskRefusesWhatIsProposedAndNothingElse() {
+    void refusesProposalsOnlyWhileDiskIsFull() {
         replica.start();
         replica.isDiskFull = true;
         LogBounds before = replica.log.bounds();
@@ -102,30 +102,30 @@ abstract class LoneReplicaContract {
     }
 
     @Test
-    void beginsWhenTheDiskHasRoom() {
+    void becomesMasterOnceDiskHasSpace() {
         replica.isDiskFull = true;
         replica.start();
-        assertEquals(List.of(), replica.told);
+        assertEquals(List.of(), replica.events);
 
         replica.isDiskFull = false;
-        replica.pass();
-        assertEquals("master", replica.told.getLast(), replica.told::toString);
+        replica.advanceTime();
+        assertEquals("master", replica.events.getLast(), replica.events::toString);
     }
 
     @Test
-    void whatWasUnderWayAtItsEndIsCommittedByItsNextLife() {
+    void commitsInFlightRecordAfterRestart() {
         replica.start();
         Term before = replica.term();
         replica.isDiskSlow = true;
         replica.propose();
-        long open = replica.log.bounds().lastIndex();
+        long inFlightIndex = replica.log.bounds().lastIndex();
         replica.close();
         replica.force();
         replica.isDiskSlow = false;
 
         replica.start();
 
-        assertTrue(replica.committedIndex > open, replica.told::toString);
+        assertTrue(replica.committedIndex > inFlightIndex, replica.events::toString);
         assertTrue(replica.term().compareTo(before) > 0, replica.term()::toString);
     }
 }

@@ -42,46 +42,53 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A group on a real store in which much waits: it starts quickly, in little memory, and costs
- * nothing. {@code -Dwaiting.timers=1000000 -Dwaiting.halves=100000} is the long form.
+ * Tests that a group with many scheduled and half messages on a real store starts quickly, needs
+ * little memory and uses almost no CPU when idle. Use {@code -Dwaiting.timers=1000000
+ * -Dwaiting.halves=100000} for the full-scale run.
  */
-class WaitingScaleTest {
-    private static final Logger LOG = LoggerFactory.getLogger(WaitingScaleTest.class);
+class PendingMessagesScaleTest {
+    private static final Logger LOG = LoggerFactory.getLogger(PendingMessagesScaleTest.class);
     private static final OperatingSystemMXBean PROCESS =
             ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private static final int TIMERS = Integer.getInteger("waiting.timers", 20_000);
-    private static final int HALVES = Integer.getInteger("waiting.halves", 2_000);
+    private static final int HALF_MESSAGES = Integer.getInteger("waiting.halves", 2_000);
 
-    /** One timer in so many becomes due while the group is down. */
+    /** One in this many scheduled messages becomes due while the group is stopped. */
     private static final int DUE_ONE_IN = 10;
 
     private static final int BODY_BYTES = 1024;
-    private static final int UNDER_WAY_MAX = 10_000;
+    private static final int IN_FLIGHT_MAX = 10_000;
 
-    /** Of processor time: how long that takes is the machine's affair. */
+    /**
+     * The startup limit in CPU time. Wall-clock time is not checked, because it depends on the
+     * machine's load.
+     */
     private static final long START_MS_MAX = 5_000;
 
     private static final long HEAP_BYTES_MAX = 64L << 20;
     private static final long IDLE_S = 3;
 
-    /** What a busy machine does to caches and counters must not last. */
+    /**
+     * The number of attempts to measure idle CPU time, because a busy machine can temporarily
+     * inflate the measurement.
+     */
     private static final int IDLE_TRIES_MAX = 20;
 
     private static final long WAIT_S = 600;
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
-    Path folder;
+    Path directory;
 
     @Test
-    void startsQuicklyHoweverMuchWaits() throws Exception {
+    void startsQuicklyWithManyPendingMessages() throws Exception {
         long beganNs = System.nanoTime();
         long dueMs = System.currentTimeMillis() + 2_000;
         int dueCount;
         try (Node node = new Node()) {
             dueCount = fill(node, dueMs);
         }
-        LOG.info("{} timers, {} halves written in {} ms", TIMERS, HALVES, msSince(beganNs));
+        LOG.info("{} timers, {} halves written in {} ms", TIMERS, HALF_MESSAGES, msSince(beganNs));
         CountDownLatch due = new CountDownLatch(1);
         while (System.currentTimeMillis() <= dueMs) {
             assertEquals(false, due.await(10, TimeUnit.MILLISECONDS));
@@ -108,19 +115,19 @@ class WaitingScaleTest {
     }
 
     private int fill(Node node, long dueMs) throws InterruptedException {
-        Semaphore room = new Semaphore(UNDER_WAY_MAX);
+        Semaphore permits = new Semaphore(IN_FLIGHT_MAX);
         int due = 0;
         for (int i = 0; i < TIMERS; i++) {
             boolean isDue = i % DUE_ONE_IN == 0;
             due += isDue ? 1 : 0;
-            // The others come one a second, years ahead at last.
+            // The remaining messages are due at one-second intervals, starting an hour later.
             long atMs = isDue ? dueMs : dueMs + TimeUnit.HOURS.toMillis(1) + 1_000L * i;
-            node.send(room, draft().deliverAt(atMs));
+            node.send(permits, draft().deliverAt(atMs));
         }
-        for (int i = 0; i < HALVES; i++) {
-            node.send(room, draft().half(new MessageDraft.Half("P", 0)));
+        for (int i = 0; i < HALF_MESSAGES; i++) {
+            node.send(permits, draft().half(new MessageDraft.Half("P", 0)));
         }
-        assertTrue(room.tryAcquire(UNDER_WAY_MAX, WAIT_S, TimeUnit.SECONDS));
+        assertTrue(permits.tryAcquire(IN_FLIGHT_MAX, WAIT_S, TimeUnit.SECONDS));
         return due;
     }
 
@@ -138,17 +145,17 @@ class WaitingScaleTest {
     }
 
     /**
-     * No timer is due, and nobody is there to be asked about half messages: the group's thread has
-     * its tick, a second, and no more.
+     * Asserts that the group's thread writes nothing and uses almost no CPU. With no timer due and
+     * no producer available for transaction checks, it only runs its one-second tick.
      */
     private static void assertIdle(Node node) throws InterruptedException {
         long usedMs = Long.MAX_VALUE;
         for (int i = 0; i < IDLE_TRIES_MAX && usedMs > IDLE_S * 10; i++) {
             long frames = node.store.log().bounds().lastIndex();
             long cpuNs = node.cpuNs();
-            CountDownLatch over = new CountDownLatch(1);
-            node.executor.schedule(TimeUnit.SECONDS.toNanos(IDLE_S), over::countDown);
-            assertTrue(over.await(WAIT_S, TimeUnit.SECONDS));
+            CountDownLatch elapsed = new CountDownLatch(1);
+            node.executor.schedule(TimeUnit.SECONDS.toNanos(IDLE_S), elapsed::countDown);
+            assertTrue(elapsed.await(WAIT_S, TimeUnit.SECONDS));
             usedMs = TimeUnit.NANOSECONDS.toMillis(node.cpuNs() - cpuNs);
             LOG.info("idle for {} s: {} ms of the group's thread", IDLE_S, usedMs);
             assertEquals(frames, node.store.log().bounds().lastIndex());
@@ -165,7 +172,7 @@ class WaitingScaleTest {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ns);
     }
 
-    /** The group, from start to stop. */
+    /** A running broker group, started by the constructor and stopped by {@link #close}. */
     private final class Node implements AutoCloseable {
         private static final String NAME = "group-that-waits";
 
@@ -175,7 +182,7 @@ class WaitingScaleTest {
         private final CountDownLatch master = new CountDownLatch(1);
         private final GroupStore store =
                 new LmdbGroupStoreProvider(Map.of("store.flush", "async"))
-                        .open(group, folder.resolve("store"));
+                        .open(group, directory.resolve("store"));
         private final SerialExecutor executor = environment.executor(NAME, 1 << 16);
         private final GroupEngine engine;
 
@@ -201,13 +208,13 @@ class WaitingScaleTest {
             assertTrue(master.await(WAIT_S, TimeUnit.SECONDS));
         }
 
-        void send(Semaphore room, MessageDraft draft) throws InterruptedException {
-            room.acquire();
+        void send(Semaphore permits, MessageDraft draft) throws InterruptedException {
+            permits.acquire();
             engine.send(
                     new SendCommand("T", 0, 1, List.of(draft)) {
                         @Override
                         public void committed() {
-                            room.release();
+                            permits.release();
                         }
 
                         @Override
@@ -254,17 +261,17 @@ class WaitingScaleTest {
 
         @Override
         public void onNotMaster() {
-            // The end.
+            // Mastership ends only at shutdown, which needs no action.
         }
 
         @Override
         public void onArrival(long queue) {
-            // Counted in the queue.
+            // The test counts delivered messages by the queue's offset instead.
         }
 
         @Override
-        public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> gone) {
-            // One, once.
+        public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
+            // The test creates a single topic and needs no notification of it.
         }
 
         @Override
@@ -274,7 +281,7 @@ class WaitingScaleTest {
 
         @Override
         public void onTransactionCheck(TransactionCheck check) {
-            throw new IllegalStateException("nobody can be asked");
+            throw new IllegalStateException("unexpected transaction check");
         }
 
         @Override
@@ -284,7 +291,7 @@ class WaitingScaleTest {
 
         @Override
         public void onTrimHeld(long keptBytes) {
-            LOG.error("nothing is trimmed here");
+            LOG.error("Unexpected trim hold");
         }
 
         @Override

@@ -37,40 +37,41 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The only replica of a group through its lives on one log, under virtual time. The test is the
- * broker and the disk; a controller makes this replica master if it is asked.
+ * A fixture that runs the only replica of a group in virtual time, and can restart it on the same
+ * log. It also acts as the broker, the disk, and a controller that elects the replica when it
+ * joins.
  */
-final class LoneReplica implements ReplicaListener, Mastership, DiskBehaviour {
+final class StandaloneReplicaFixture implements ReplicaListener, Mastership, DiskBehaviour {
     private static final NodeId NODE = new NodeId("a");
     private static final GroupName GROUP = new GroupName("g");
-    private static final long PASS_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long TIME_STEP_NS = TimeUnit.SECONDS.toNanos(3);
 
-    /** What the replica said, in order. */
-    final List<String> told = new ArrayList<>();
+    /** The events that the replica has reported, in order. */
+    final List<String> events = new ArrayList<>();
 
     final MessageLog log;
     boolean isDiskSlow;
     boolean isDiskFull;
 
-    /** Up to which index it is committed, as far as was told. */
+    /** The highest commit index that the replica has reported. */
     long committedIndex;
 
     private final EventLoop loop = new EventLoop();
     private final SimulatedEnvironment environment =
             new SimulatedEnvironment(loop, new SimulatedClock(loop), new SplittableRandom(1));
-    private final Queue<Runnable> unforced = new ArrayDeque<>();
+    private final Queue<Runnable> pendingFsyncs = new ArrayDeque<>();
     private final BatchBuilder builder = new BatchBuilder(1024);
     private final ReplicationStrategy strategy;
     private @Nullable Replica replica;
     private @Nullable Term term;
     private long version;
 
-    LoneReplica(ReplicationStrategy strategy) {
+    StandaloneReplicaFixture(ReplicationStrategy strategy) {
         this.strategy = strategy;
         log = new SimulatedStores(this, (index, record) -> {}).open(GROUP, Path.of("a")).log();
     }
 
-    /** The next life of the replica. */
+    /** Starts a new incarnation of the replica. */
     void start() {
         term = null;
         replica =
@@ -91,42 +92,42 @@ final class LoneReplica implements ReplicaListener, Mastership, DiskBehaviour {
                                         ReplicaPorts.ALONE.quarantine()),
                                 this));
         replica.start();
-        pass();
+        advanceTime();
     }
 
     void close() {
         Objects.requireNonNull(replica).close();
-        pass();
+        advanceTime();
     }
 
-    /** Long enough for all that is tried again. */
-    void pass() {
-        loop.runUntil(loop.nowNs() + PASS_NS);
+    /** Advances virtual time far enough for all pending retries to run. */
+    void advanceTime() {
+        loop.runUntil(loop.nowNs() + TIME_STEP_NS);
     }
 
-    /** What was appended reaches the disk. */
+    /** Completes all pending fsyncs and advances virtual time. */
     void force() {
-        while (!unforced.isEmpty()) {
-            unforced.remove().run();
+        while (!pendingFsyncs.isEmpty()) {
+            pendingFsyncs.remove().run();
         }
-        pass();
+        advanceTime();
     }
 
-    /** Proposes an empty record where the log ends. */
+    /** Proposes an empty record at the end of the log. */
     BatchRecord propose() {
         builder.begin(log.bounds().endPosition(), 1);
         BatchRecord record = builder.finish();
         Objects.requireNonNull(replica).propose(term(), record);
-        pass();
+        advanceTime();
         return record;
     }
 
-    /** In which it is master. */
+    /** Returns the term in which the replica is master. Fails if it is not master. */
     Term term() {
         return Objects.requireNonNull(term, "not master");
     }
 
-    // --- the disk
+    // The following methods simulate the disk.
 
     @Override
     public boolean refusesAppend() {
@@ -136,7 +137,7 @@ final class LoneReplica implements ReplicaListener, Mastership, DiskBehaviour {
     @Override
     public void force(Runnable whenForced) {
         if (isDiskSlow) {
-            unforced.add(whenForced);
+            pendingFsyncs.add(whenForced);
         } else {
             whenForced.run();
         }
@@ -152,7 +153,7 @@ final class LoneReplica implements ReplicaListener, Mastership, DiskBehaviour {
         return true;
     }
 
-    // --- the controller
+    // The following methods simulate the controller.
 
     @Override
     public void join(LogEnd end, Consumer<GroupDecision> decisions) {
@@ -170,43 +171,43 @@ final class LoneReplica implements ReplicaListener, Mastership, DiskBehaviour {
 
     @Override
     public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
-        told.add("asks for " + inSync);
+        events.add("asks for " + inSync);
     }
 
     @Override
     public long leaseUntilNs(Term of) {
-        return loop.nowNs() + PASS_NS;
+        return loop.nowNs() + TIME_STEP_NS;
     }
 
     @Override
     public void leave() {
-        // The next life joins again.
+        // No cleanup is needed, because the next incarnation joins again.
     }
 
-    // --- the broker
+    // The following methods simulate the broker.
 
     @Override
     public void onCommitted(long index) {
         if (index > committedIndex) {
             committedIndex = index;
-            told.add("committed " + index);
+            events.add("committed " + index);
         }
     }
 
     @Override
     public void onAcknowledged(long position) {
-        told.add("acknowledged " + position);
+        events.add("acknowledged " + position);
     }
 
     @Override
-    public void onDoubt(String why) {
-        told.add("doubt: " + why);
+    public void onDoubt(String reason) {
+        events.add("doubt: " + reason);
     }
 
     @Override
     public void onMaster(Term newTerm) {
         term = newTerm;
-        told.add("master");
+        events.add("master");
     }
 
     @Override
@@ -221,16 +222,16 @@ final class LoneReplica implements ReplicaListener, Mastership, DiskBehaviour {
 
     @Override
     public void onRebuild(NodeId from) {
-        told.add("to be rebuilt from " + from);
+        events.add("to be rebuilt from " + from);
     }
 
     @Override
     public void onInSync(Set<NodeId> inSync) {
-        // To be shown, nothing else.
+        // The in-sync set is informational only, so the fixture ignores it.
     }
 
     @Override
     public void onFailure(WaystationException cause) {
-        told.add("failed: " + cause.getMessage());
+        events.add("failed: " + cause.getMessage());
     }
 }

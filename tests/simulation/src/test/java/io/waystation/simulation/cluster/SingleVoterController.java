@@ -46,18 +46,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The controller's rules with one voter, in memory and real time, on one thread. It never fails; a
- * node can be cut off from it.
+ * An in-memory controller with a single voter. It runs the real controller rules in real time on
+ * one thread. It never fails, but nodes can be partitioned from it.
  */
-final class OneVoter implements AutoCloseable {
+final class SingleVoterController implements AutoCloseable {
     /** The value of {@code controller.recoveryWaitMs} in these tests. */
     static final long RECOVERY_WAIT_MS = 2_000;
 
     private static final NodeId SELF = new NodeId("voter");
 
     /**
-     * Longer than any machine stands still, so that nobody loses an office by that. Nobody waits
-     * for the end of one either: {@link #endLease}.
+     * Lease timing for the tests. The lease outlasts any pause of the test machine, so a pause
+     * cannot depose a master. Tests call {@link #expireLease} instead of waiting for a lease to
+     * expire.
      */
     private static final LeaseTimes TIMES = LeaseTimes.ofMs(600_000, 300, 100);
 
@@ -68,53 +69,54 @@ final class OneVoter implements AutoCloseable {
                     Thread.ofPlatform().daemon().name("one-voter").factory());
     private final VoterPromises promises = new VoterPromises(TIMES, System.nanoTime(), Map.of());
 
-    /** How far the clock of leases is ahead of the system's. */
-    private final AtomicLong aheadNs = new AtomicLong();
+    /** The offset of the lease clock from {@link System#nanoTime}, in nanoseconds. */
+    private final AtomicLong leaseClockOffsetNs = new AtomicLong();
 
     private final ElectionWatch watch = new ElectionWatch(1);
     private RecoveryWait recovery =
             new RecoveryWait(
                     TimeUnit.MILLISECONDS.toNanos(RECOVERY_WAIT_MS), System::currentTimeMillis);
-    private final Set<NodeId> cutOff = new HashSet<>();
-    private final Map<NodeId, Life> lives = new HashMap<>();
+    private final Set<NodeId> partitioned = new HashSet<>();
+    private final Map<NodeId, ReplicaSession> sessions = new HashMap<>();
     private final Map<NodeId, SelfElectedReplica> selfElected = new ConcurrentHashMap<>();
-    private final Set<NodeId> askedToChange = ConcurrentHashMap.newKeySet();
+    private final Set<NodeId> strategyChangeRequesters = ConcurrentHashMap.newKeySet();
     private volatile boolean isHoldingChanges;
     private volatile @Nullable NodeId successor;
-    private List<NodeId> wanted;
+    private List<NodeId> desiredMembers;
     private GroupCommand.@Nullable HandOver handOver;
     private final GroupName name;
     private volatile ControllerState state = ControllerState.EMPTY;
 
-    OneVoter(GroupName group, List<NodeId> members) {
+    SingleVoterController(GroupName group, List<NodeId> members) {
         name = group;
-        wanted = members;
+        desiredMembers = members;
         apply(new GroupCommand.Configure(group, members));
-        var unused = thread.scheduleWithFixedDelay(this::lead, 0, 20, TimeUnit.MILLISECONDS);
+        var unused =
+                thread.scheduleWithFixedDelay(this::runLeaderStep, 0, 20, TimeUnit.MILLISECONDS);
     }
 
-    private void lead() {
+    private void runLeaderStep() {
         if (!group().isSelfElected()) {
-            lead(group());
+            runLeaderStep(group());
             finishHandOver();
         }
         List<NodeId> members =
-                group().isSelfElected() ? members().stream().sorted().toList() : wanted;
+                group().isSelfElected() ? members().stream().sorted().toList() : desiredMembers;
         if (!members.isEmpty()) {
             apply(new GroupCommand.Configure(name, members));
         }
         selfElected.forEach(
                 (node, replica) -> {
-                    if (!cutOff.contains(node)) {
-                        replica.want(wish());
+                    if (!partitioned.contains(node)) {
+                        replica.want(desiredState());
                     }
                 });
     }
 
-    private GroupWish wish() {
+    private GroupWish desiredState() {
         Map<String, String> options = group().options();
         return new GroupWish(
-                wanted,
+                desiredMembers,
                 Set.copyOf(Configuration.nodes(options, Configuration.DRAINED)),
                 options,
                 group().era());
@@ -131,14 +133,16 @@ final class OneVoter implements AutoCloseable {
         thread.execute(() -> beginHandOver(group(), candidate));
     }
 
-    /** Sets who takes over when a master itself asks for a hand-over; null for nobody. */
+    /**
+     * Sets the node that takes over when a master requests a hand-over. Null refuses such requests.
+     */
     void grantHandOversTo(@Nullable NodeId candidate) {
         successor = candidate;
     }
 
     private void beginHandOver(GroupRecord group, NodeId candidate) {
         selfElected.values().forEach(replica -> replica.handOver(candidate));
-        Life master = lives.get(group.master());
+        ReplicaSession master = sessions.get(group.master());
         if (master != null && !master.node.equals(candidate) && group.isElectable(candidate)) {
             master.resignedVersion = group.version();
             handOver =
@@ -152,28 +156,37 @@ final class OneVoter implements AutoCloseable {
         }
     }
 
-    /** As in the real controller, the candidate must first have the master's whole log. */
+    /**
+     * Completes a pending hand-over once the candidate has replicated the master's entire log, as
+     * the real controller does.
+     */
     private void finishHandOver() {
         GroupCommand.HandOver command = handOver;
-        LogEnd end = command == null ? null : ends(System.nanoTime()).get(command.candidate());
+        LogEnd end =
+                command == null
+                        ? null
+                        : reachableLogEnds(System.nanoTime()).get(command.candidate());
         if (command != null && end != null && end.compareTo(command.end()) >= 0) {
             handOver = null;
             apply(command);
-            promise(name, leaseClockNs());
+            grantLease(name, leaseClockNs());
         }
     }
 
     /** Sets the desired members of the group. */
-    void want(List<NodeId> members) {
-        thread.execute(() -> wanted = members);
+    void setDesiredMembers(List<NodeId> members) {
+        thread.execute(() -> desiredMembers = members);
     }
 
-    /** An operator sets an option of the group. */
+    /** Sets a group option, as an operator would. */
     void set(String option, String value) {
         put(Configuration.key(name, option), value);
     }
 
-    /** An operator sets a value of the configuration document; an empty one takes it away. */
+    /**
+     * Sets a value in the configuration document, as an operator would. An empty value removes the
+     * key.
+     */
     void put(String key, String value) {
         thread.execute(
                 () -> {
@@ -184,23 +197,32 @@ final class OneVoter implements AutoCloseable {
                 });
     }
 
-    /** Whether masters that ask for another strategy get it, or wait. */
+    /**
+     * Sets whether strategy change requests from masters are withheld instead of applied, and
+     * clears the recorded requesters.
+     */
     void holdChanges(boolean isHolding) {
-        askedToChange.clear();
+        strategyChangeRequesters.clear();
         isHoldingChanges = isHolding;
     }
 
-    /** Who has asked for another strategy since it was said whether they get it. */
-    Set<NodeId> askedToChange() {
-        return askedToChange;
+    /**
+     * Returns the nodes that have requested a strategy change since the last call to {@link
+     * #holdChanges}.
+     */
+    Set<NodeId> strategyChangeRequesters() {
+        return strategyChangeRequesters;
     }
 
-    /** As it is known now. */
+    /** Returns the controller's current record of the group. */
     GroupRecord group() {
         return Objects.requireNonNull(state.group(name));
     }
 
-    /** As the master of a group tells that elects by itself. */
+    /**
+     * Returns the members reported by the master of a group that runs its own elections, or an
+     * empty set if none are reported.
+     */
     Set<NodeId> members() {
         return selfElected.values().stream()
                 .map(SelfElectedReplica::members)
@@ -210,48 +232,59 @@ final class OneVoter implements AutoCloseable {
     }
 
     MastershipProvider of(NodeId node) {
-        return (group, identity, logEnd, options) -> new Life(group, node, identity, logEnd);
+        return (group, identity, logEnd, options) ->
+                new ReplicaSession(group, node, identity, logEnd);
     }
 
-    /** Nothing that the node says counts any more, once this returns. */
+    /**
+     * Partitions a node from the controller. Once this method returns, the controller ignores all
+     * requests from that node.
+     */
     void cut(NodeId node) {
         CompletableFuture.runAsync(
                         () -> {
-                            cutOff.add(node);
-                            lives.remove(node);
+                            partitioned.add(node);
+                            sessions.remove(node);
                         },
                         thread)
                 .join();
     }
 
-    /** So much time passes for leases that one which a node has is over, if it is master. */
-    void endLease(NodeId node, long afterMs) {
+    /**
+     * After {@code afterMs}, advances the lease clock far enough to expire the node's lease. Does
+     * nothing if the node is not a master.
+     */
+    void expireLease(NodeId node, long afterMs) {
         var unused =
                 thread.schedule(
                         () -> {
                             boolean isMaster =
                                     state.groups().values().stream()
                                             .anyMatch(group -> node.equals(group.master()));
-                            aheadNs.addAndGet(isMaster ? TIMES.leaseNs() + TIMES.marginNs() : 0);
+                            leaseClockOffsetNs.addAndGet(
+                                    isMaster ? TIMES.leaseNs() + TIMES.marginNs() : 0);
                         },
                         afterMs,
                         TimeUnit.MILLISECONDS);
     }
 
-    /** Expires the lease of a master that has restarted on its own. */
-    void endOrphanedLease() {
+    /**
+     * Expires the previous master's lease if the group currently has no master, as after a restart
+     * of the master.
+     */
+    void expireOrphanedLease() {
         thread.execute(
                 () ->
-                        aheadNs.addAndGet(
+                        leaseClockOffsetNs.addAndGet(
                                 group().master() == null ? TIMES.leaseNs() + TIMES.marginNs() : 0));
     }
 
     private long leaseClockNs() {
-        return System.nanoTime() + aheadNs.get();
+        return System.nanoTime() + leaseClockOffsetNs.get();
     }
 
     void heal(NodeId node) {
-        thread.execute(() -> cutOff.remove(node));
+        thread.execute(() -> partitioned.remove(node));
     }
 
     @Override
@@ -263,37 +296,37 @@ final class OneVoter implements AutoCloseable {
         state = state.apply(command).state();
     }
 
-    private void lead(GroupRecord group) {
+    private void runLeaderStep(GroupRecord group) {
         long now = System.nanoTime();
         long leaseNow = leaseClockNs();
-        Set<NodeId> over = promises.hasRunOut(group.group(), leaseNow) ? Set.of(SELF) : Set.of();
-        ElectionWatch.Step step = next(group, over, Set.of(), now);
-        if (step instanceof ElectionWatch.AskToAgree ask
-                && promises.agree(group, ask.version(), leaseNow)) {
-            step = next(group, over, Set.of(SELF), now);
+        Set<NodeId> expired = promises.hasRunOut(group.group(), leaseNow) ? Set.of(SELF) : Set.of();
+        ElectionWatch.Step step = next(group, expired, Set.of(), now);
+        if (step instanceof ElectionWatch.AskToAgree request
+                && promises.agree(group, request.version(), leaseNow)) {
+            step = next(group, expired, Set.of(SELF), now);
         }
         if (step instanceof ElectionWatch.Submit submit) {
             apply(submit.command());
-            promise(group.group(), leaseNow);
+            grantLease(group.group(), leaseNow);
         }
-        Optional.ofNullable(Reaches.due(group(), ends(now))).ifPresent(this::apply);
+        Optional.ofNullable(Reaches.due(group(), reachableLogEnds(now))).ifPresent(this::apply);
     }
 
     private ElectionWatch.Step next(
-            GroupRecord group, Set<NodeId> runOut, Set<NodeId> agreed, long now) {
+            GroupRecord group, Set<NodeId> expired, Set<NodeId> agreed, long now) {
         Map<NodeId, Long> unverified = new HashMap<>();
-        lives.forEach(
-                (node, life) -> {
-                    if (!life.isVerified) {
-                        unverified.put(node, life.openedNs);
+        sessions.forEach(
+                (node, session) -> {
+                    if (!session.isVerified) {
+                        unverified.put(node, session.openedNs);
                     }
                 });
-        Map<NodeId, LogEnd> ends = ends(now);
+        Map<NodeId, LogEnd> ends = reachableLogEnds(now);
         unverified.keySet().retainAll(ends.keySet());
         return recovery.next(
                 watch,
                 group,
-                new ElectionWatch.Heard(runOut, agreed, ends),
+                new ElectionWatch.Heard(expired, agreed, ends),
                 new RecoveryWait.Reports(unverified, Set.of()),
                 now);
     }
@@ -308,8 +341,11 @@ final class OneVoter implements AutoCloseable {
                                         System::currentTimeMillis));
     }
 
-    /** Whoever is elected keeps its office however late its first beat comes. */
-    private void promise(GroupName name, long leaseNow) {
+    /**
+     * Grants the elected master a lease immediately, so that it stays master however late its first
+     * heartbeat arrives.
+     */
+    private void grantLease(GroupName name, long leaseNow) {
         GroupRecord group = state.group(name);
         NodeId master = group == null ? null : group.master();
         if (group != null && master != null) {
@@ -317,37 +353,41 @@ final class OneVoter implements AutoCloseable {
         }
     }
 
-    private Map<NodeId, LogEnd> ends(long now) {
+    private Map<NodeId, LogEnd> reachableLogEnds(long now) {
         Map<NodeId, LogEnd> ends = new HashMap<>();
-        lives.forEach(
-                (node, life) -> {
-                    if (!life.hasLeft && now - life.heardNs < REACHABLE_NS) {
-                        ends.put(node, life.logEnd.get());
+        sessions.forEach(
+                (node, session) -> {
+                    if (!session.hasLeft && now - session.lastHeartbeatNs < REACHABLE_NS) {
+                        ends.put(node, session.logEnd.get());
                     }
                 });
         return ends;
     }
 
-    /** Of one replica; its state is guarded by itself. */
-    private final class Life implements Mastership {
+    /**
+     * The controller session of one replica incarnation. Its lease and registration state are
+     * guarded by its own monitor.
+     */
+    private final class ReplicaSession implements Mastership {
         private final GroupName group;
         private final NodeId node;
         private final ReplicaIdentity identity;
         private final Supplier<LogEnd> logEnd;
-        private final long start = ThreadLocalRandom.current().nextLong();
+        private final long incarnation = ThreadLocalRandom.current().nextLong();
         private @Nullable ReplicaReport report;
         private @Nullable Consumer<GroupDecision> listener;
         private @Nullable MasterLease lease;
         private Term leaseTerm = Term.NONE;
         private volatile long version;
         private volatile long resignedVersion = -1;
-        private long beats;
-        private long heardNs = Long.MIN_VALUE / 2;
+        private long heartbeatCount;
+        private long lastHeartbeatNs = Long.MIN_VALUE / 2;
         private volatile boolean hasLeft;
         private volatile boolean isVerified = true;
         private final long openedNs = System.nanoTime();
 
-        Life(GroupName group, NodeId node, ReplicaIdentity identity, Supplier<LogEnd> logEnd) {
+        ReplicaSession(
+                GroupName group, NodeId node, ReplicaIdentity identity, Supplier<LogEnd> logEnd) {
             this.group = group;
             this.node = node;
             this.identity = identity;
@@ -360,7 +400,7 @@ final class OneVoter implements AutoCloseable {
             listener = decisions;
             var unused =
                     thread.scheduleWithFixedDelay(
-                            this::beat, 0, TIMES.beatNs() / 2, TimeUnit.NANOSECONDS);
+                            this::heartbeat, 0, TIMES.beatNs() / 2, TimeUnit.NANOSECONDS);
         }
 
         @Override
@@ -392,7 +432,7 @@ final class OneVoter implements AutoCloseable {
         public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
             thread.execute(
                     () -> {
-                        if (!hasLeft && !cutOff.contains(node)) {
+                        if (!hasLeft && !partitioned.contains(node)) {
                             apply(
                                     new GroupCommand.AlterInSync(
                                             group,
@@ -409,8 +449,8 @@ final class OneVoter implements AutoCloseable {
             long seen = version;
             thread.execute(
                     () -> {
-                        if (!hasLeft && !cutOff.contains(node)) {
-                            askedToChange.add(node);
+                        if (!hasLeft && !partitioned.contains(node)) {
+                            strategyChangeRequesters.add(node);
                             if (!isHoldingChanges) {
                                 apply(new GroupCommand.ChangeStrategy(group, node, seen, next));
                             }
@@ -424,14 +464,14 @@ final class OneVoter implements AutoCloseable {
                     lease != null && leaseTerm.equals(term) && version > resignedVersion
                             ? lease.untilNs(moment())
                             : Long.MIN_VALUE;
-            return until == Long.MIN_VALUE ? until : until - aheadNs.get();
+            return until == Long.MIN_VALUE ? until : until - leaseClockOffsetNs.get();
         }
 
         @Override
         public boolean handOver() {
             NodeId candidate = successor;
             if (candidate != null) {
-                OneVoter.this.handOver(candidate);
+                SingleVoterController.this.handOver(candidate);
             }
             return candidate != null;
         }
@@ -442,40 +482,40 @@ final class OneVoter implements AutoCloseable {
             hasLeft = true;
         }
 
-        private synchronized void beat() {
-            GroupRecord known = state.group(group);
+        private synchronized void heartbeat() {
+            GroupRecord current = state.group(group);
             ReplicaReport reported = report;
-            if (hasLeft || known == null || reported == null) {
+            if (hasLeft || current == null || reported == null) {
                 return;
             }
-            beats++;
+            heartbeatCount++;
             if (lease != null) {
-                lease.send(beats, moment(), Long.MAX_VALUE);
+                lease.send(heartbeatCount, moment(), Long.MAX_VALUE);
             }
-            if (cutOff.contains(node)) {
+            if (partitioned.contains(node)) {
                 return;
             }
-            lives.put(node, this);
-            heardNs = System.nanoTime();
-            if (known.era().isSelfElected()) {
-                if (known.version() > version) {
-                    decided(known.decision());
+            sessions.put(node, this);
+            lastHeartbeatNs = System.nanoTime();
+            if (current.era().isSelfElected()) {
+                if (current.version() > version) {
+                    applyDecision(current.decision());
                 }
                 return;
             }
-            if (!known.isRegistered(node, start)) {
-                apply(new GroupCommand.Register(group, node, start, reported));
+            if (!current.isRegistered(node, incarnation)) {
+                apply(new GroupCommand.Register(group, node, incarnation, reported));
                 return;
             }
-            if (lease != null && promises.beat(known, node, leaseTerm, leaseClockNs())) {
-                lease.confirm(beats, SELF);
+            if (lease != null && promises.beat(current, node, leaseTerm, leaseClockNs())) {
+                lease.confirm(heartbeatCount, SELF);
             }
-            if (known.version() > version) {
-                decided(known.decision());
+            if (current.version() > version) {
+                applyDecision(current.decision());
             }
         }
 
-        private void decided(GroupDecision decision) {
+        private void applyDecision(GroupDecision decision) {
             version = decision.version();
             if (!decision.isMaster(node)) {
                 lease = null;

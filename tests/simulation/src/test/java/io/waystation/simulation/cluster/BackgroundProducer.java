@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** One client that sends one message after the other until it is closed. */
-final class Sending implements AutoCloseable {
+/** A producer that sends messages sequentially on a background thread until it is closed. */
+final class BackgroundProducer implements AutoCloseable {
     private static final int TIMEOUT_MS = (int) TimeUnit.SECONDS.toMillis(ThreeBrokers.WAIT_S);
 
     private final Waystation client;
@@ -27,17 +27,19 @@ final class Sending implements AutoCloseable {
     private final Thread thread;
     private final List<String> acknowledged = new ArrayList<>();
     private final List<String> failed = new ArrayList<>();
-    private volatile boolean isOver;
+    private volatile boolean isClosed;
 
-    Sending(String nameServer, String topic) {
+    BackgroundProducer(String nameServer, String topic) {
         this(nameServer, topic, 0, 0);
     }
 
     /**
-     * @param padding bytes behind each body
-     * @param pauseMs between two messages
+     * Creates the producer and starts sending.
+     *
+     * @param padding the number of bytes appended to each message body
+     * @param pauseMs the pause between two sends
      */
-    Sending(String nameServer, String topic, int padding, int pauseMs) {
+    BackgroundProducer(String nameServer, String topic, int padding, int pauseMs) {
         this.topic = topic;
         this.pauseMs = pauseMs;
         this.padding = incompressible(padding);
@@ -54,7 +56,7 @@ final class Sending implements AutoCloseable {
     }
 
     private void send() {
-        for (int i = 0; !isOver; i++) {
+        for (int i = 0; !isClosed; i++) {
             String body = "message " + i;
             try {
                 SendReceipt receipt = producer.send(Message.of(topic, body + padding));
@@ -73,7 +75,10 @@ final class Sending implements AutoCloseable {
         results.add(result);
     }
 
-    /** What was acknowledged so far, each with its offset. */
+    /**
+     * Returns the messages acknowledged so far, each formatted as {@code "<body> at <offset>"}
+     * without the padding.
+     */
     synchronized List<String> acknowledged() {
         return List.copyOf(acknowledged);
     }
@@ -84,7 +89,7 @@ final class Sending implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        isOver = true;
+        isClosed = true;
         thread.join();
         producer.close();
         client.close();

@@ -2,8 +2,8 @@ package io.waystation.simulation.contract;
 
 import io.waystation.replication.masterslave.SyncStrategy;
 
-class LoneSyncReplicaTest extends LoneReplicaContract {
-    LoneSyncReplicaTest() {
+class StandaloneSyncReplicaTest extends StandaloneReplicaContract {
+    StandaloneSyncReplicaTest() {
         super(new SyncStrategy());
     }
 }
