@@ -86,7 +86,8 @@ final class ShopTraffic implements AutoCloseable {
             consume("billing", PAYMENTS, 500);
             consume("analytics", ORDERS, 8);
         } catch (WaystationException | CompletionException duringFailover) {
-            // The next round continues with the new master.
+            // A test kills a master under this traffic; like an application, the next round
+            // retries.
         }
     }
 

@@ -122,7 +122,7 @@ public final class ThreeNodes implements AutoCloseable {
 
     /**
      * Polls a read-only command until it succeeds, and returns its JSON output. It fails, for
-     * example, while the controller has no leader.
+     * example, while the controller has no leader. Never pass a change; use {@link #run}.
      */
     public JsonNode ask(String node, String... command) {
         String[] arguments = withJsonOption(command);
@@ -172,8 +172,16 @@ public final class ThreeNodes implements AutoCloseable {
         }
     }
 
+    /** Waits until every name server routes to the masters of this many groups. */
+    public void awaitRoutes(int groups) {
+        MasterRoutes.await(
+                cluster.nameServers(),
+                address -> ClientOptions.of(address).tls(cluster.clientTls()),
+                groups);
+    }
+
     /** Returns whether the output of {@code broker-group list} shows only stable groups. */
-    static boolean areStable(JsonNode groups) {
+    public static boolean areStable(JsonNode groups) {
         return !groups.isEmpty() && groups.valueStream().allMatch(ThreeNodes::isStable);
     }
 

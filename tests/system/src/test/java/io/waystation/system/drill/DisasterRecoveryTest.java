@@ -46,6 +46,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -66,6 +67,7 @@ final class DisasterRecoveryTest {
     void aPromotedMirrorServesTheSameOffsets() throws Exception {
         try (LocalSites sites = new LocalSites()) {
             String atB = sites.start("--nodes 1 --groups 1").split(";", -1)[1];
+            MasterRoutes.await(atB, 1);
             QueueRef queue;
             try (RocketClient client = ClientVersion.V5_5_0.connect(atB)) {
                 queue = send(client.producer("P"), "before").queue();
@@ -83,7 +85,7 @@ final class DisasterRecoveryTest {
             assertTrue(sites.run("b1", "dr failover --to b").err().contains("Add --yes"));
             assertEquals(2, sites.json("b1", "dr failover --to b --yes").at("/0/epoch").asInt());
             try (RocketClient client = ClientVersion.V5_5_0.connect(atB)) {
-                send(client.producer("P"), "after");
+                sendWithRetries(client.producer("P"), "after");
                 assertEquals(1, client.pullConsumer("C").committed(queue));
             }
             assertStored(atB);
@@ -96,6 +98,7 @@ final class DisasterRecoveryTest {
     void clientsFollowAnAutomaticFailoverAndTheFailback() throws Exception {
         try (LocalSites sites = new LocalSites()) {
             String nameServers = sites.start("--nodes 1 --groups 3 --strategy sync --witness");
+            MasterRoutes.await(nameServers, 3);
             try (RocketClient client = ClientVersion.V5_5_0.connect(nameServers)) {
                 Producer producer = client.producer("P");
                 send(producer, "before");
@@ -113,11 +116,11 @@ final class DisasterRecoveryTest {
                 sites.await("b1", "a", "mirroring");
                 sites.cluster("kill a1");
                 sites.await("b1", "b", "disconnected");
-                send(producer, "after");
+                sendWithRetries(producer, "after");
                 sites.cluster("restart a1");
                 sites.await("b1", "b", "mirroring");
                 sites.json("b1", "dr switchover --to a --yes");
-                send(producer, "back");
+                sendWithRetries(producer, "back");
                 Awaitility.await()
                         .atMost(ThreeNodes.LIMIT)
                         .until(() -> consumed.containsAll(acknowledged));
@@ -135,12 +138,13 @@ final class DisasterRecoveryTest {
         try (LocalSites sites = new LocalSites()) {
             String nameServers = sites.start("--nodes 2 --groups 1 --strategy " + strategy);
             String atA = nameServers.split(";", -1)[0];
+            MasterRoutes.await(atA, 1);
             try (RocketClient client = ClientVersion.V5_5_0.connect(atA)) {
                 Producer producer = client.producer("P");
                 send(producer, "mirrored");
                 sites.await("b1", "a", "mirroring");
                 List.of("kill b1", "kill b2").forEach(sites::cluster);
-                send(producer, "lost");
+                sendWithRetries(producer, "lost");
                 acknowledged.removeIf(location -> location.contains("lost"));
             }
             List.of("kill a1", "kill a2", "restart b1", "restart b2").forEach(sites::cluster);
@@ -156,7 +160,7 @@ final class DisasterRecoveryTest {
             sites.json("a1", "quarantine republish " + tail.path("id").asText());
             assertEquals(2, sites.json("a2", "dr switchover --to a --yes").at("/0/digests").size());
             try (RocketClient client = ClientVersion.V5_5_0.connect(atA)) {
-                send(client.producer("P"), "back");
+                sendWithRetries(client.producer("P"), "back");
             }
             assertTrue(
                     assertStored(nameServers).stream()
@@ -174,6 +178,7 @@ final class DisasterRecoveryTest {
             String atA =
                     sites.start("--nodes 2 --groups 1 -Dbroker.minInSync=1 --strategy raft")
                             .split(";", -1)[0];
+            MasterRoutes.await(atA, 1);
             try (RocketClient client = ClientVersion.V5_5_0.connect(atA)) {
                 send(client.producer("P"), "before");
             }
@@ -191,7 +196,7 @@ final class DisasterRecoveryTest {
             sites.await("a1", "b", "mirroring");
             sites.json("a1", "dr switchover --to a --yes");
             try (RocketClient client = ClientVersion.V5_5_0.connect(atA)) {
-                send(client.producer("P"), "after");
+                sendWithRetries(client.producer("P"), "after");
             }
             assertStored(atA);
         }
@@ -300,7 +305,11 @@ final class DisasterRecoveryTest {
                     .until(
                             () ->
                                     IntStream.range(0, 8)
-                                            .mapToObj(i -> send(producer, zone).queue().broker())
+                                            .mapToObj(
+                                                    i ->
+                                                            sendWithRetries(producer, zone)
+                                                                    .queue()
+                                                                    .broker())
                                             .collect(Collectors.toSet()),
                             Set.of(group)::equals);
         }
@@ -329,6 +338,7 @@ final class DisasterRecoveryTest {
                     () -> CommandLine.tell(a.folder(), "dr", "status", "--json").out();
             eventually().until(status, text -> text.contains("mirroring"));
 
+            MasterRoutes.await(a.nameServer(), 1);
             disk.fill("other", 1 << 20);
             try (RocketClient client = ClientVersion.V5_5_0.connect(a.nameServer())) {
                 Producer producer = client.producer("P");
@@ -373,17 +383,31 @@ final class DisasterRecoveryTest {
                 .pollInterval(Duration.ofMillis(500));
     }
 
-    /** Sends ten messages, each until it is acknowledged, and returns the last result. */
+    /** Sends ten messages, each once, and returns the last result. */
     private Sent send(Producer producer, String prefix) {
+        return sendTen(prefix, producer::send);
+    }
+
+    /**
+     * Retries each send, as an application does after a site has failed or the primary has moved.
+     */
+    private Sent sendWithRetries(Producer producer, String prefix) {
+        return sendTen(
+                prefix,
+                message ->
+                        Awaitility.await()
+                                .atMost(ThreeNodes.LIMIT)
+                                .pollDelay(Duration.ZERO)
+                                .ignoreExceptions()
+                                .until(() -> producer.send(message), Sent::ok));
+    }
+
+    private Sent sendTen(String prefix, Function<Outgoing, Sent> sender) {
         Sent sent = null;
         for (int i = 0; i < 10; i++) {
             Outgoing message = Outgoing.of(TOPIC, prefix + i);
-            sent =
-                    Awaitility.await()
-                            .atMost(ThreeNodes.LIMIT)
-                            .pollDelay(Duration.ZERO)
-                            .ignoreExceptions()
-                            .until(() -> producer.send(message), Sent::ok);
+            sent = sender.apply(message);
+            assertTrue(sent.ok(), sent::toString);
             acknowledged.add(location(sent.queue(), sent.offset(), message.body()));
         }
         return sent;

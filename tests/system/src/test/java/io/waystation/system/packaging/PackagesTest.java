@@ -248,13 +248,19 @@ class PackagesTest {
             await(host, "grep -x 'phase = READY' $WAYSTATION_HOME/data/node.state");
         }
         Shell client = hosts.get(1);
-        await(client, "waystation send greetings hello");
+        // A master accepts messages once two replicas are in sync.
+        await(client, "waystation broker-group list --json | grep -E '\"inSync\":.\"n.\",\"n.\"'");
+        for (int n = 1; n <= 3; n++) {
+            await(client, "waystation topic list --nameserver host" + n + ":9876");
+        }
+        client.run("waystation send greetings hello --timeout 120");
         for (int n = 1; n <= 3; n++) {
             await(
                     client,
                     "waystation receive greetings --nameserver host" + n + ":9876 | grep hello");
         }
         hosts.get(0).run("waystation stop");
+        // An application retries its sends while the first node fails over.
         for (int n = 2; n <= 3; n++) {
             await(client, "waystation send greetings again --nameserver host" + n + ":9876");
         }

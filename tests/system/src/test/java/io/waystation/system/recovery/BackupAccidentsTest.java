@@ -56,8 +56,10 @@ final class BackupAccidentsTest {
     @BeforeAll
     void start() throws Exception {
         nodes.start();
-        nodes.ask("n1", "config", "set", "group.g1.retentionHours=720");
-        nodes.ask("n1", "topic", "create", "orders");
+        nodes.awaitStable("n1");
+        nodes.run("n1", "config", "set", "group.g1.retentionHours=720");
+        nodes.awaitRoutes(2);
+        nodes.run("n1", "topic", "create", "orders");
         try (Waystation client = nodes.connect();
                 Producer producer = client.producer(ProducerOptions.group("P").timeoutMs(60_000))) {
             for (int i = 0; i < MESSAGES; i++) {

@@ -69,13 +69,19 @@ final class GrownCluster implements AutoCloseable {
                 Files.writeString(
                         directory.resolve("answers"), "node.id = n1\nbroker.strategy = sync\n");
         run("n1", "setup", "--file=" + answers, TIMEOUT);
-        String token = awaitSuccess("n1", "node", "invite").strip();
+        await(
+                "a controller leader",
+                () -> json("n1", "node", "list").findValuesAsText("leader").contains("true"));
+        String token = run("n1", "node", "invite").strip();
         run("n2", "join", token, "--name=n2", TIMEOUT);
         run("n3", "join", token, "--name=n3", TIMEOUT);
         await("three nodes", () -> json("n1", "cluster", "topology").path("nodes").size() == 3);
-        awaitSuccess("n1", "cluster", "repair");
+        query("n1", "cluster", "repair", "--dry-run");
+        run("n1", "cluster", "repair");
         if (!strategy.equals("sync")) {
-            awaitSuccess("n1", "config", "set", "group." + GROUP + ".strategy=" + strategy);
+            awaitHealthy();
+            awaitStable("n1");
+            run("n1", "config", "set", "group." + GROUP + ".strategy=" + strategy);
             await(strategy, () -> group("n1").path("strategy").asText().equals(strategy));
         }
         awaitHealthy();
@@ -174,8 +180,8 @@ final class GrownCluster implements AutoCloseable {
         return outcome.out();
     }
 
-    /** Repeats a command while the cluster cannot carry it out yet. */
-    String awaitSuccess(String node, String... command) {
+    /** Polls a read-only command until it succeeds, and returns its output. */
+    String query(String node, String... command) {
         return Awaitility.await(String.join(" ", command))
                 .atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(500))
@@ -189,7 +195,7 @@ final class GrownCluster implements AutoCloseable {
 
     private JsonNode json(String node, String... command) throws IOException {
         return ThreeNodes.JSON.readTree(
-                awaitSuccess(
+                query(
                         node,
                         Stream.concat(Stream.of(command), Stream.of("--json"))
                                 .toArray(String[]::new)));
@@ -209,9 +215,16 @@ final class GrownCluster implements AutoCloseable {
         await("three replicas in sync", () -> group("n2").path("inSync").size() == 3);
     }
 
+    /**
+     * Waits until a node reports that the group has a master and that all members can take over.
+     */
+    void awaitStable(String node) {
+        await("a stable group", () -> ThreeNodes.areStable(json(node, "broker-group", "list")));
+    }
+
     void awaitHealthy() {
         awaitInSync();
-        awaitSuccess("n2", "cluster", "check");
+        query("n2", "cluster", "check");
     }
 
     static void await(String description, Callable<Boolean> condition) {

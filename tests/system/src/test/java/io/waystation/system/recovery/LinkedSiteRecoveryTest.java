@@ -11,6 +11,7 @@ import io.waystation.system.client.Producer;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.client.Sent;
 import io.waystation.system.drill.LocalSites;
+import io.waystation.system.drill.MasterRoutes;
 import io.waystation.system.drill.Runbook;
 import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine;
@@ -43,7 +44,7 @@ final class LinkedSiteRecoveryTest {
         try (LocalSites sites = new LocalSites()) {
             String[] nameServers = sites.start(OPTIONS).split(";", -1);
             Path backup = backups.resolve("backup");
-            send(nameServers[0], "g1");
+            sendFirst(nameServers[0]);
             succeed(sites.run("a1", "backup create --to " + backup));
             sites.json("a1", "dr switchover --to b --yes");
             send(nameServers[1], "g1");
@@ -67,13 +68,18 @@ final class LinkedSiteRecoveryTest {
     void anOldPrimaryReplacesItsLostSuccessor() throws Exception {
         try (LocalSites sites = new LocalSites()) {
             String[] nameServers = sites.start(OPTIONS).split(";", -1);
-            send(nameServers[0], "g1");
+            sendFirst(nameServers[0]);
             sites.await("b1", "a", "mirroring");
             sites.cluster("kill a1");
             sites.await("b1", "b", "disconnected");
             send(nameServers[1], "g1");
             sites.json("b1", "broker-group create g2 --members b1");
-            eventually().until(() -> sites.run("b1", "broker-group spread-topics g2").code() == 0);
+            // The preview succeeds once the name server routes to the new master.
+            eventually()
+                    .until(
+                            () -> sites.run("b1", "broker-group spread-topics g2 --dry-run"),
+                            preview -> preview.code() == 0);
+            sites.json("b1", "broker-group spread-topics g2");
             send(nameServers[1], "g2");
             sites.cluster("kill b1");
 
@@ -101,7 +107,19 @@ final class LinkedSiteRecoveryTest {
                         status -> status.contains(text));
     }
 
-    /** Sends until the given broker group has acknowledged a message. */
+    /** Sends one message to a new cluster, without a retry. */
+    private static void sendFirst(String nameServer) {
+        MasterRoutes.await(nameServer, 1);
+        try (RocketClient client = ClientVersion.V5_5_0.connect(nameServer)) {
+            Sent sent = client.producer("P").send(Outgoing.of("orders", "message"));
+            assertTrue(sent.ok() && sent.queue().broker().equals("g1"), sent::toString);
+        }
+    }
+
+    /**
+     * Sends until the group acknowledges a message, as an application does after a change of the
+     * primary site.
+     */
     private static void send(String nameServer, String group) {
         try (RocketClient client = ClientVersion.V5_5_0.connect(nameServer)) {
             Producer producer = client.producer("P");

@@ -65,7 +65,7 @@ final class LostQuorumTest {
             try (ConsoleApi api = new ConsoleApi(nodes.home(SURVIVOR))) {
                 api.createUsers();
             }
-            nodes.ask(SURVIVOR, "config", "set", "group.g1.retentionHours=720");
+            nodes.run(SURVIVOR, "config", "set", "group.g1.retentionHours=720");
             send(nodes, "before");
             eventually().untilAsserted(() -> assertEquals(sent, read(nodes)));
             assertEquals(3, recover(nodes, "--yes").code(), "the node is running");
@@ -153,7 +153,8 @@ final class LostQuorumTest {
         nodes.start();
         for (String strategy : STRATEGIES) {
             if (!strategy.equals(first)) {
-                nodes.ask(
+                nodes.awaitStable(SURVIVOR);
+                nodes.run(
                         SURVIVOR,
                         "broker-group",
                         "create",
@@ -163,7 +164,9 @@ final class LostQuorumTest {
             }
         }
         awaitComplete(nodes);
-        nodes.ask(SURVIVOR, "topic", "create", TOPIC);
+        nodes.awaitStable(SURVIVOR);
+        nodes.awaitRoutes(STRATEGIES.size());
+        nodes.run(SURVIVOR, "topic", "create", TOPIC);
     }
 
     /** Waits for three voters, and for three replicas of each group under its own strategy. */
@@ -206,7 +209,7 @@ final class LostQuorumTest {
 
     /**
      * Sends at least {@link #COUNT} messages, and continues until every broker group has stored
-     * one.
+     * one. Every send must succeed.
      */
     private List<SendReceipt> send(ThreeNodes nodes, String prefix) {
         List<SendReceipt> receipts = new ArrayList<>();
@@ -214,7 +217,8 @@ final class LostQuorumTest {
                 Producer producer =
                         client.producer(
                                 ProducerOptions.group("P").timeoutMs((int) LIMIT.toMillis()))) {
-            eventually()
+            Awaitility.await()
+                    .atMost(LIMIT)
                     .pollInterval(Duration.ofMillis(1))
                     .until(
                             () -> {

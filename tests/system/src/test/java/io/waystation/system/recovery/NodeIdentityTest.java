@@ -18,6 +18,7 @@ import io.waystation.client.PullResult;
 import io.waystation.client.Puller;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.system.drill.MasterRoutes;
 import io.waystation.system.drill.Runbook;
 import io.waystation.system.server.CommandLine;
 import io.waystation.wire.body.MessageQueue;
@@ -59,7 +60,9 @@ final class NodeIdentityTest {
     @ValueSource(strings = {"sync", "raft"})
     void clusterSurvivesOneAccidentAfterAnother(String strategy) throws Exception {
         cluster.create(strategy);
-        cluster.awaitSuccess("n1", "topic", "create", TOPIC);
+        cluster.awaitStable("n1");
+        MasterRoutes.await(cluster.nameServers(), 1);
+        cluster.run("n1", "topic", "create", TOPIC, "--timeout=60");
         send(1_000);
 
         emptiedFirstNodeWaitsAndRejoins();
@@ -82,8 +85,10 @@ final class NodeIdentityTest {
 
         cluster.start("n1");
         cluster.awaitReady("n1");
-        cluster.awaitSuccess("n1", "topic", "create", TOPIC);
-        cluster.awaitSuccess("n1", "send", TOPIC, "new cluster");
+        MasterRoutes.await(cluster.nameServer("n1"), 1);
+        cluster.run("n1", "topic", "create", TOPIC, "--timeout=60");
+        cluster.query("n1", "topic", "show", TOPIC);
+        cluster.run("n1", "send", TOPIC, "new cluster", "--timeout=60");
         assertEquals(Set.of("new cluster"), read("n1"));
     }
 
@@ -170,7 +175,8 @@ final class NodeIdentityTest {
         cluster.start("n2", "-Dwaystation.clock.offsetMs=" + TimeUnit.DAYS.toMillis(1));
         cluster.awaitInSync();
         await("an alarm", () -> cluster.check("n3").contains("CLOCK_SKEW"));
-        cluster.awaitSuccess("n3", "broker-group", "hand-over", GROUP, "n2");
+        cluster.awaitStable("n3");
+        cluster.run("n3", "broker-group", "hand-over", GROUP, "n2");
         cluster.kill(List.of("n1"));
 
         // Timers fire in order of due time, so any ten-hour timer that fired early precedes this

@@ -55,7 +55,7 @@ final class RetainedStoreTest {
             Outcome preview =
                     nodes.tell("n1", "broker-group", "remove-replica", "g1", "n3", "--dry-run");
             assertTrue(preview.err().contains("g1 has no redundancy"), preview::toString);
-            nodes.ask("n1", Runbook.command("ELECTED_WITHOUT_REPLICA", "g1", "n3"));
+            nodes.run("n1", Runbook.command("ELECTED_WITHOUT_REPLICA", "g1", "n3"));
             nodes.await("the end of that alarm", () -> !hasAlarm(nodes, ELECTED_WITHOUT));
             nodes.cluster().start(List.of("n3"), ThreeNodes.LIMIT);
             nodes.await("the count", () -> store(nodes).path("messages").asInt() == MESSAGES);
@@ -63,11 +63,19 @@ final class RetainedStoreTest {
             assertEquals("[\"Orders\"]", store(nodes).path("topics").toString());
             nodes.await("the alarm", () -> hasAlarm(nodes, "QUARANTINE"));
 
-            nodes.ask("n2", "quarantine", "export", ID, "--out", out.toString());
+            nodes.await(
+                    "the store in the list of n2",
+                    () ->
+                            nodes.ask("n2", "quarantine", "list")
+                                    .findValuesAsText("id")
+                                    .contains(ID));
+            nodes.run("n2", "quarantine", "export", ID, "--out", out.toString());
             assertEquals(MESSAGES, Files.readAllLines(out.resolve("messages.jsonl")).size());
+            // The preview succeeds once n2 can reach the master.
+            nodes.ask("n2", "quarantine", "republish", ID, "--dry-run");
             assertEquals(
                     List.of("stored already"),
-                    nodes.ask("n2", Runbook.command("REPLICA_AHEAD", ID))
+                    nodes.run("n2", Runbook.command("REPLICA_AHEAD", ID))
                             .findValuesAsText("result"));
 
             Outcome elsewhere = nodes.tell("n1", "quarantine", "remove", "g1.removed-1", "--yes");
@@ -97,8 +105,8 @@ final class RetainedStoreTest {
                     producer.send(Message.of("Orders", "order " + i + "."));
                 }
             }
-            nodes.cluster().awaitInSync(ThreeNodes.LIMIT);
-            nodes.ask("n1", "broker-group", "remove-replica", "g1", "n3");
+            nodes.awaitInSync("n1");
+            nodes.run("n1", "broker-group", "remove-replica", "g1", "n3");
             Path store = nodes.home("n3").resolve("data/groups/g1.removed-1");
             nodes.await("the retained store", () -> Files.exists(store.resolve("segments")));
             try (Stream<Path> segments = Files.list(store.resolve("segments"))) {

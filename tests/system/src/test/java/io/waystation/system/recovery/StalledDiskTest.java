@@ -37,8 +37,9 @@ final class StalledDiskTest {
             nodes.start();
             String stalled = nodes.cluster().controllerLeader();
             String other = stalled.equals("n1") ? "n2" : "n1";
+            nodes.awaitStable(other);
             if (!nodes.master().equals(stalled)) {
-                nodes.cluster().handOver(GROUP, stalled, ThreeNodes.LIMIT);
+                nodes.run(other, "broker-group", "hand-over", GROUP, stalled);
             }
             String nameServers = nodes.cluster().nameServers();
             try (AcknowledgedMessages messages = new AcknowledgedMessages(nameServers, "Orders")) {
@@ -65,7 +66,8 @@ final class StalledDiskTest {
                 nodes.await(
                         "a healthy cluster",
                         () -> nodes.tell(other, "cluster", "check").code() == 0);
-                nodes.cluster().handOver(GROUP, stalled, ThreeNodes.LIMIT);
+                nodes.awaitStable(other);
+                nodes.run(other, "broker-group", "hand-over", GROUP, stalled);
                 messages.awaitMoreIn(GROUP);
                 assertEquals(Set.of(), messages.missing(nameServers));
             }

@@ -51,6 +51,7 @@ public final class ConsoleApi implements AutoCloseable {
     }
 
     public JsonNode signIn() {
+        // Repeats, because only a sign-in shows that a node has received the account.
         JsonNode session =
                 Deployment.eventually()
                         .until(

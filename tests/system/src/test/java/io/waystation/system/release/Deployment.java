@@ -1,12 +1,16 @@
 package io.waystation.system.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.SiteLayout;
+import io.waystation.system.drill.MasterRoutes;
 import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
@@ -129,23 +133,66 @@ final class Deployment implements AutoCloseable {
         cluster = LocalCluster.open(directory, release.program(), line -> {});
     }
 
-    /** Runs an idempotent command on the first node until it succeeds. */
-    String run(String... command) {
+    /** Runs a command once on the first node. It must succeed. */
+    String run(String... command) throws IOException, InterruptedException {
         return runAt(nodes().getFirst(), command);
     }
 
-    /** Runs an idempotent command on a node until it succeeds. */
-    String runAt(String node, String... command) {
+    /** Runs a command once on a node. It must succeed. */
+    String runAt(String node, String... command) throws IOException, InterruptedException {
+        return release.run(directory.resolve(node), command);
+    }
+
+    /** Polls a read-only command on the first node until it succeeds. */
+    String query(String... command) {
+        return queryAt(nodes().getFirst(), command);
+    }
+
+    /** Polls a read-only command on a node until it succeeds. */
+    String queryAt(String node, String... command) {
         return eventually()
                 .atMost(COMMAND_TIMEOUT)
-                .until(() -> release.run(directory.resolve(node), command), output -> true);
+                .until(() -> runAt(node, command), output -> true);
     }
 
     int featureLevel(String node) throws IOException {
         return ThreeNodes.JSON
-                .readTree(runAt(node, "cluster", "status", "--json"))
+                .readTree(queryAt(node, "cluster", "status", "--json"))
                 .required("featureLevel")
                 .asInt();
+    }
+
+    /** Waits until a node of a cluster reports that all groups have a master and are in sync. */
+    void awaitStable(String node) {
+        cluster.awaitInSync(TIMEOUT);
+        eventually()
+                .until(
+                        () ->
+                                ThreeNodes.JSON.readTree(
+                                        runAt(node, "broker-group", "list", "--json")),
+                        ThreeNodes::areStable);
+    }
+
+    /** Waits until all replicas are in sync and every name server routes to the masters. */
+    void awaitWritable() {
+        cluster.awaitInSync(TIMEOUT);
+        MasterRoutes.await(cluster.nameServers(), this::clientOptions, cluster.plan().groups());
+    }
+
+    /** Makes a node the master of a group, unless it already is. */
+    void makeMaster(String group, String node) {
+        awaitStable(node);
+        if (!cluster.status().master(group).orElseThrow().node().equals(node)) {
+            Outcome outcome = attempt(node, "broker-group", "hand-over", group, node);
+            assertEquals(0, outcome.code(), outcome::toString);
+            cluster.awaitInSync(TIMEOUT);
+        }
+    }
+
+    /** Waits until nothing blocks finalization, and then finalizes the upgrade. */
+    void finalizeUpgrade(String node) throws IOException, InterruptedException {
+        queryAt(node, "cluster", "finalize-upgrade", "--dry-run");
+        runAt(node, "cluster", "finalize-upgrade");
     }
 
     /** Waits until the mirror site follows the primary. */
@@ -154,22 +201,33 @@ final class Deployment implements AutoCloseable {
     }
 
     /** Makes a site the primary, and waits until the other one mirrors it. */
-    void switchOver(String site) {
+    void switchOver(String site) throws IOException, InterruptedException {
         awaitMirroring();
+        // The wait above checks only site a, whose view can predate a restart of site b.
+        eventually()
+                .until(
+                        () -> ThreeNodes.JSON.readTree(runAt("b1", "dr", "status", "--json")),
+                        links -> links.at("/0/state").asText().equals("mirroring"));
         runAt(site + "1", "dr", "switchover", "--to", site, "--yes");
         awaitMirroring();
     }
 
     /** Enforces TLS, and saves the CA as the operator would for clients. */
-    void enforceTls(ConsoleApi api) throws IOException {
+    void enforceTls(ConsoleApi api) throws IOException, InterruptedException {
+        // TLS requires feature level 2, which a new cluster reaches shortly after its start.
+        eventually()
+                .until(
+                        () -> api.get("/cluster").findValues("featureLevel"),
+                        levels -> levels.stream().allMatch(level -> level.asInt() >= 2));
         for (String mode : List.of("permissive", "enforcing")) {
-            eventually().until(() -> api.put("/tls/mode", Map.of("mode", mode)).isObject());
+            JsonNode status = api.put("/tls/mode", Map.of("mode", mode));
+            assertTrue(status.isObject(), status::toString);
             eventually()
                     .until(
                             () -> api.get("/tls").path("nodes").findValuesAsText("mode"),
                             Collections.nCopies(nodes().size(), mode)::equals);
         }
-        Files.writeString(directory.resolve(Fixture.AUTHORITY), run("tls", "ca"));
+        Files.writeString(directory.resolve(Fixture.AUTHORITY), query("tls", "ca"));
         cluster.awaitInSync(TIMEOUT);
     }
 
@@ -193,7 +251,11 @@ final class Deployment implements AutoCloseable {
     }
 
     ClientOptions clientOptions() {
-        return ClientOptions.of(cluster.nameServers())
+        return clientOptions(cluster.nameServers());
+    }
+
+    private ClientOptions clientOptions(String nameServers) {
+        return ClientOptions.of(nameServers)
                 .tls(cluster.clientTls())
                 .credentials(new Credentials(ConsoleApi.USER, ConsoleApi.SECRET));
     }

@@ -128,6 +128,7 @@ record Fixture(Released release, String name) {
             api.signIn();
             if (name.equals("sync")) {
                 // If all replicas have moved to another disk, only an operator can elect one.
+                // Repeats, because an automatic election can overtake any preview of this one.
                 Deployment.eventually()
                         .until(
                                 () ->

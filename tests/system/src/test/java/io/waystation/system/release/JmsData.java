@@ -29,6 +29,7 @@ record JmsData(Deployment nodes, Release provider, String name) {
     private static final int MESSAGES_MAX = 77;
 
     void write(ConsoleApi api) throws Exception {
+        nodes.awaitWritable();
         nodes.run(
                 "jms",
                 "put",

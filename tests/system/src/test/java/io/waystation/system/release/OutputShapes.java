@@ -61,11 +61,7 @@ final class OutputShapes {
     private static final List<String> CLUSTER_COMMANDS =
             List.of("broker-group history g1", "config history", "voter list");
     private static final List<String> JSON_COMMANDS =
-            List.of(
-                    "status",
-                    "send Orders text",
-                    "message find Orders --key key7",
-                    "broker-group show g1");
+            List.of("status", "message find Orders --key key7", "broker-group show g1");
 
     private static final List<String> LEVEL_TWO_PATHS =
             List.of(
@@ -86,6 +82,7 @@ final class OutputShapes {
                     "/jms/transactions");
     private static final List<String> LEVEL_TWO_COMMANDS =
             List.of("backup list", "jms list", "jms subscriptions", "jms transactions");
+    private static final String SEND = "send Orders text";
     private static final Pattern METRIC = Pattern.compile("(waystation_\\w+)(\\{.*})? .*");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
 
@@ -94,12 +91,18 @@ final class OutputShapes {
     /** The paths of empty arrays and maps, for which the shape of the elements is unknown. */
     private final Set<String> empty = new TreeSet<>();
 
+    /** Records all shapes, and sends each write request once. */
     OutputShapes(Fixture fixture, Deployment nodes) throws IOException, InterruptedException {
+        this(fixture, nodes, true);
+    }
+
+    private OutputShapes(Fixture fixture, Deployment nodes, boolean withWrites)
+            throws IOException, InterruptedException {
         if (fixture.name().equals(Fixture.SITES)) {
             addRequests(nodes, List.of("/dr", "/dr/nodes"));
             addTable(nodes, "dr status");
         } else {
-            addLevelOne(nodes);
+            addLevelOne(nodes, withWrites);
             if (fixture.release().hasLevelTwo()) {
                 addRequests(nodes, select(nodes, LEVEL_TWO_PATHS, List.of("/topology")));
                 for (String command : LEVEL_TWO_COMMANDS) {
@@ -110,6 +113,19 @@ final class OutputShapes {
         if (fixture.release().hasLevelTwo()) {
             addMetrics(nodes);
         }
+    }
+
+    /** Repeats only the reads, and returns their shapes with those of this instance's writes. */
+    OutputShapes reread(Fixture fixture, Deployment nodes)
+            throws IOException, InterruptedException {
+        OutputShapes next = new OutputShapes(fixture, nodes, false);
+        lines.stream().filter(OutputShapes::isWrite).forEach(next.lines::add);
+        empty.stream().filter(OutputShapes::isWrite).forEach(next.empty::add);
+        return next;
+    }
+
+    private static boolean isWrite(String line) {
+        return Stream.of("POST ", "DELETE ", "waystation " + SEND).anyMatch(line::startsWith);
     }
 
     private void addRequests(Deployment nodes, List<String> paths) throws IOException {
@@ -139,7 +155,8 @@ final class OutputShapes {
         }
     }
 
-    private void addLevelOne(Deployment nodes) throws IOException, InterruptedException {
+    private void addLevelOne(Deployment nodes, boolean withWrites)
+            throws IOException, InterruptedException {
         try (ConsoleApi api = nodes.api()) {
             add("POST /session $", api.signIn());
             api.get("/openapi.json")
@@ -154,7 +171,9 @@ final class OutputShapes {
                                                                             + method)));
             select(nodes, PATHS, CLUSTER_PATHS)
                     .forEach(path -> add("GET " + path + " $", api.get(path)));
-            new WriteRequests(api, this::add).send(nodes);
+            if (withWrites) {
+                addWrites(nodes, api);
+            }
         }
         for (String command : select(nodes, COMMANDS, CLUSTER_COMMANDS)) {
             addTable(nodes, command);
@@ -164,10 +183,27 @@ final class OutputShapes {
         }
     }
 
+    private void addWrites(Deployment nodes, ConsoleApi api)
+            throws IOException, InterruptedException {
+        if (!nodes.isStandalone()) {
+            nodes.awaitStable(Deployment.FIRST);
+        }
+        nodes.awaitWritable();
+        new WriteRequests(api, this::add).send(nodes);
+        // The last request may have moved the master.
+        nodes.awaitWritable();
+        String receipt = nodes.run((SEND + " --json --timeout=60").split(" ", -1));
+        add("waystation " + SEND + " --json $", ThreeNodes.JSON.readTree(receipt));
+    }
+
     private void addTable(Deployment nodes, String command) throws IOException {
         addJson(nodes, command);
         String[] columns =
-                nodes.run(command.split(" ", -1)).lines().findFirst().orElse("").split(" {2,}", -1);
+                nodes.query(command.split(" ", -1))
+                        .lines()
+                        .findFirst()
+                        .orElse("")
+                        .split(" {2,}", -1);
         for (int i = 0; i < columns.length; i++) {
             lines.add("waystation " + command + " column " + (i + 1) + " " + columns[i]);
         }
@@ -194,7 +230,7 @@ final class OutputShapes {
     private void addJson(Deployment nodes, String command) throws IOException {
         add(
                 "waystation " + command + " --json $",
-                ThreeNodes.JSON.readTree(nodes.run((command + " --json").split(" ", -1))));
+                ThreeNodes.JSON.readTree(nodes.query((command + " --json").split(" ", -1))));
     }
 
     private void add(String path, JsonNode value) {

@@ -125,6 +125,7 @@ final class ReleaseRecorder {
                 nodes.reopen();
             }
             if (!nodes.isStandalone()) {
+                nodes.awaitStable(Deployment.FIRST);
                 nodes.run("config", "set", "group.g1.inSyncLagMs=2000", "group.g1.minZones=1");
                 paths.add("/configuration/history");
             }
@@ -138,6 +139,7 @@ final class ReleaseRecorder {
                 paths.add("/quarantine/" + tail.path("id").asText() + "/messages?from=0");
             }
             paths.addAll(List.of("/audit", "/jms/queues/KEPT/messages"));
+            nodes.awaitWritable();
             nodes.run("group", "create", "Billing");
             new JmsData(nodes, nodes.release(), "").write(api);
             SampleData data = SampleData.write(client, "", DELAY);
@@ -157,8 +159,10 @@ final class ReleaseRecorder {
         return ((ObjectNode) object).retain(names);
     }
 
-    private static void createAndDeleteAGroup(Deployment nodes, ConsoleApi api) {
+    private static void createAndDeleteAGroup(Deployment nodes, ConsoleApi api) throws Exception {
+        nodes.awaitStable(Deployment.FIRST);
         nodes.run("broker-group", "create", "g2", "--members=n1", "--strategy=raft");
+        nodes.query("broker-group", "delete", "g2", "--force", "--dry-run");
         nodes.run("broker-group", "delete", "g2", "--force");
         Deployment.eventually().until(() -> api.get("/topology").path("groups").size() == 1);
     }
@@ -170,17 +174,12 @@ final class ReleaseRecorder {
     private static void quarantineATail(Deployment nodes) {
         LocalCluster cluster = nodes.cluster();
         List<String> slaves = List.of("n2", "n3");
-        if (!cluster.status()
-                .master(Deployment.GROUP)
-                .orElseThrow()
-                .node()
-                .equals(Deployment.FIRST)) {
-            cluster.handOver(Deployment.GROUP, Deployment.FIRST, Deployment.TIMEOUT);
-        }
+        nodes.makeMaster(Deployment.GROUP, Deployment.FIRST);
         try (Waystation client = nodes.connect();
                 Producer producer =
                         client.producer(
                                 ProducerOptions.group("Tail").timeoutMs(UNCOMMITTED_SEND_MS))) {
+            // The short timeout can expire while this producer connects and the topic is created.
             Deployment.eventually()
                     .untilAsserted(() -> producer.send(Message.of("Tail", "committed")));
             cluster.awaitInSync(Deployment.TIMEOUT);
@@ -192,6 +191,6 @@ final class ReleaseRecorder {
         cluster.start(slaves, Deployment.TIMEOUT);
         cluster.awaitMasters(Deployment.TIMEOUT);
         nodes.start();
-        assertTrue(nodes.run("quarantine", "list", "--json").contains("Tail"));
+        assertTrue(nodes.query("quarantine", "list", "--json").contains("Tail"));
     }
 }

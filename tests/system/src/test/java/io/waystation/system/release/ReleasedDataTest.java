@@ -80,8 +80,8 @@ final class ReleasedDataTest {
             assertSameOutput(fixture, nodes);
             // The verification made site b the primary. The mirror, site a, must be finalized
             // first.
-            nodes.runAt("a1", "cluster", "finalize-upgrade");
-            nodes.runAt("b1", "cluster", "finalize-upgrade");
+            nodes.finalizeUpgrade("a1");
+            nodes.finalizeUpgrade("b1");
             nodes.switchOver("a");
         }
     }
@@ -124,14 +124,18 @@ final class ReleasedDataTest {
         }
     }
 
-    private static void assertSameOutput(Fixture fixture, Deployment nodes) throws IOException {
+    private static void assertSameOutput(Fixture fixture, Deployment nodes) throws Exception {
         List<String> golden = Files.readAllLines(fixture.shapes());
+        OutputShapes first = new OutputShapes(fixture, nodes);
+        if (first.missingOf(golden).isEmpty()) {
+            return;
+        }
+        // Metrics and history are sampled periodically, so some lines appear later.
         Deployment.eventually()
                 .untilAsserted(
                         () ->
                                 assertEquals(
-                                        List.of(),
-                                        new OutputShapes(fixture, nodes).missingOf(golden)));
+                                        List.of(), first.reread(fixture, nodes).missingOf(golden)));
     }
 
     /**
@@ -140,7 +144,7 @@ final class ReleasedDataTest {
      */
     private static void assertDeletedGroupIsRemembered(Deployment nodes) {
         String create = "broker-group create %s --members=n1 --strategy=raft --dry-run";
-        nodes.run(create.formatted("g3").split(" ", -1));
+        nodes.query(create.formatted("g3").split(" ", -1));
         assertEquals(
                 1, nodes.attempt(Deployment.FIRST, create.formatted("g2").split(" ", -1)).code());
     }
@@ -155,7 +159,7 @@ final class ReleasedDataTest {
             }
 
             api.signIn();
-            nodes.run("cluster", "finalize-upgrade", "--dry-run");
+            nodes.query("cluster", "finalize-upgrade", "--dry-run");
             assertThrows(
                     IOException.class,
                     () -> api.post("/cluster/finalize-upgrade", Map.of("dryRun", true)));
@@ -169,7 +173,7 @@ final class ReleasedDataTest {
                             .code());
             assertEquals(fixture.release().level(), nodes.featureLevel(Deployment.FIRST));
 
-            nodes.run("cluster", "finalize-upgrade");
+            nodes.finalizeUpgrade(Deployment.FIRST);
             Deployment.eventually()
                     .untilAsserted(
                             () -> {

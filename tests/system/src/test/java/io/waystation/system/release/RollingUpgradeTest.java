@@ -75,7 +75,7 @@ final class RollingUpgradeTest {
             try (PlannedLoad load = new PlannedLoad(nodes.clientOptions(), "Load")) {
                 upgradeDowngradeAndUpgrade(from, nodes, api, load);
                 assertEquals(from.level(), nodes.featureLevel(Deployment.FIRST));
-                nodes.run("cluster", "finalize-upgrade");
+                nodes.finalizeUpgrade(Deployment.FIRST);
                 load.awaitMore();
                 // This restart causes the first election and the first node start at the new
                 // feature level.
@@ -134,42 +134,21 @@ final class RollingUpgradeTest {
                 nodes.cluster()
                         .plan()
                         .placement()
-                        .forEach(group -> makeMaster(nodes, group.name(), node));
+                        .forEach(group -> nodes.makeMaster(group.name(), node));
                 load.awaitMore();
                 String upgraded = release.equals(Release.CURRENT) ? node : nodes.nodes().getLast();
-                Deployment.eventually()
-                        .untilAsserted(
-                                () -> {
-                                    Outcome refused =
-                                            nodes.attempt(upgraded, "cluster", "finalize-upgrade");
-                                    assertTrue(
-                                            refused.code() == 1
-                                                    && refused.err()
-                                                            .contains("runs an older release"),
-                                            refused::toString);
-                                });
+                assertFinalizationIsRefused(nodes, upgraded);
             }
         }
     }
 
-    private static void makeMaster(Deployment nodes, String group, String node) {
+    private static void assertFinalizationIsRefused(Deployment nodes, String node) {
+        String reason = "runs an older release";
         Deployment.eventually()
                 .until(
-                        () ->
-                                nodes.cluster()
-                                                .status()
-                                                .master(group)
-                                                .orElseThrow()
-                                                .node()
-                                                .equals(node)
-                                        || nodes.attempt(
-                                                                node,
-                                                                "broker-group",
-                                                                "hand-over",
-                                                                group,
-                                                                node)
-                                                        .code()
-                                                == 0);
-        nodes.cluster().awaitInSync(Deployment.TIMEOUT);
+                        () -> nodes.attempt(node, "cluster", "finalize-upgrade", "--dry-run"),
+                        preview -> preview.err().contains(reason));
+        Outcome refused = nodes.attempt(node, "cluster", "finalize-upgrade");
+        assertTrue(refused.code() == 1 && refused.err().contains(reason), refused::toString);
     }
 }

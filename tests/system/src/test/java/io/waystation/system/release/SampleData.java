@@ -17,6 +17,7 @@ import io.waystation.client.TransactionListener;
 import io.waystation.client.TransactionOutcome;
 import io.waystation.client.TransactionalProducer;
 import io.waystation.client.Waystation;
+import io.waystation.system.drill.MasterRoutes;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.TopicConfig;
 
@@ -48,14 +49,16 @@ record SampleData(String name, List<String> messages, long dueMs, String recallH
     private static final long COMMITTED_OFFSET = 1;
 
     static SampleData write(Waystation client, String name, Duration delay) {
+        MasterRoutes.await(client, 1);
         for (String topic : List.of("Orders", "Timers", "Payments", "Jobs")) {
+            client.admin().putTopic(new TopicConfig(name + topic, 2, 2, 6, false));
             Deployment.eventually()
                     .untilAsserted(
-                            () -> {
-                                client.admin()
-                                        .putTopic(new TopicConfig(name + topic, 2, 2, 6, false));
-                                assertFalse(client.puller("Reader").queues(name + topic).isEmpty());
-                            });
+                            () ->
+                                    assertFalse(
+                                            client.puller("Reader")
+                                                    .queues(name + topic)
+                                                    .isEmpty()));
         }
         try (Producer producer = client.producer(options("Writer"))) {
             for (int i = 0; i < MESSAGES; i++) {

@@ -48,7 +48,7 @@ final class SiteUpgradeTest {
 
                 for (String node : new String[] {"b1", "a1"}) {
                     assertEquals(Released.SECOND.level(), nodes.featureLevel(node));
-                    nodes.runAt(node, "cluster", "finalize-upgrade");
+                    nodes.finalizeUpgrade(node);
                     assertEquals(FeatureLevel.LATEST.number(), nodes.featureLevel(node));
                     load.awaitMore();
                     nodes.awaitMirroring();
@@ -61,12 +61,13 @@ final class SiteUpgradeTest {
             }
             nodes.assertNothingWasUndecodable();
             for (String node : nodes.nodes()) {
-                assertEquals("[]", nodes.runAt(node, "quarantine", "list", "--json").strip());
+                assertEquals("[]", nodes.queryAt(node, "quarantine", "list", "--json").strip());
             }
         }
     }
 
-    private static void switchOver(Deployment nodes, String site, PlannedLoad load) {
+    private static void switchOver(Deployment nodes, String site, PlannedLoad load)
+            throws Exception {
         load.awaitMore();
         nodes.switchOver(site);
         load.awaitMore();

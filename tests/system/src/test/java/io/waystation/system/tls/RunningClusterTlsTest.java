@@ -59,7 +59,8 @@ class RunningClusterTlsTest {
             throws Exception {
         nodes.start();
         createAdministrator();
-        nodes.ask("n1", "topic", "create", "orders");
+        nodes.awaitRoutes(1);
+        nodes.run("n1", "topic", "create", "orders");
         TlsIdentity company = new CertificateIssuer(directory).authority("Company CA", 20);
         Path imported = Files.write(directory.resolve("ca.p12"), company.pkcs12("ca", ""));
         String nameServers = nodes.cluster().nameServers();
