@@ -148,10 +148,13 @@ final class DriverClient implements RocketClient {
         return Mqadmin.run(nameServer, hook, identity.keys(), command);
     }
 
+    /**
+     * Closes all producers and consumers in parallel, because each shutdown waits seconds for
+     * sleeping threads.
+     */
     @Override
     public synchronized void close() {
-        /* Closes in parallel, because each shutdown waits seconds for sleeping threads. */ try (ExecutorService
-                executor = Executors.newCachedThreadPool()) {
+        try (ExecutorService executor = Executors.newCachedThreadPool()) {
             CompletableFuture.allOf(
                             opened.stream()
                                     .map(it -> (Runnable) () -> Calls.run(it::close))
