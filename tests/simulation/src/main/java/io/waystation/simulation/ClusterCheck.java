@@ -23,18 +23,21 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Looks at a cluster from outside, whenever something is decided, committed, cut off or
- * acknowledged.
+ * Checks the invariants of a simulated cluster at every controller decision, commit, truncation and
+ * acknowledgement.
  */
 final class ClusterCheck {
-    private final Truth truth;
+    private final Oracle oracle;
     private final SimulatedController controller;
     private final List<ClusterNode> nodes;
     private final Map<Term, NodeId> elected = new HashMap<>();
     private final Map<Term, Object> masters = new HashMap<>();
 
-    /** By index, the terms of the frames whose producers have to wait for the commit. */
-    private final Map<Long, Term> promisedUnderSync = new HashMap<>();
+    /**
+     * The terms of the frames written under the sync strategy, by index. These frames must not be
+     * acknowledged before they are committed.
+     */
+    private final Map<Long, Term> syncFrameTerms = new HashMap<>();
 
     private final Map<Long, List<NodeId>> copiesAtCommit = new HashMap<>();
     private final Map<Long, String> acknowledgedEarly = new HashMap<>();
@@ -42,22 +45,24 @@ final class ClusterCheck {
     private final LossCheck losses;
 
     /**
-     * @param losses what operators were told about unclean elections
+     * Creates the checker and subscribes it to the controller's commands.
+     *
+     * @param losses the checker for the loss estimates of unclean elections
      */
     ClusterCheck(
-            Truth truth,
+            Oracle oracle,
             SimulatedController controller,
             List<ClusterNode> nodes,
             LossCheck losses) {
-        this.truth = truth;
+        this.oracle = oracle;
         this.controller = controller;
         this.nodes = nodes;
         this.losses = losses;
-        controller.observe(this::confirmed);
+        controller.observe(this::onCommandApplied);
     }
 
-    /** The controller has carried a command out. */
-    private void confirmed(ControllerCommand command) {
+    /** Checks the invariants after the controller has applied a command. */
+    private void onCommandApplied(ControllerCommand command) {
         checkElectable();
         if (command instanceof GroupCommand.Elect elect) {
             losses.elected(
@@ -84,18 +89,21 @@ final class ClusterCheck {
         }
     }
 
-    /** A replica calls frames committed. */
+    /**
+     * Checks the frames that a replica reports as committed, and adds new ones to the reference
+     * log.
+     */
     void committed(ClusterNode node, MessageLog log, long from, long index) {
-        losses.mayBegin(log, index);
-        if (losses.isOfThePast(log, index)) {
-            losses.committedInVain(log, from, index);
+        losses.startGenerationIfNew(log, index);
+        if (losses.isStaleCommit(log, index)) {
+            losses.recordStaleCommit(log, from, index);
             return;
         }
-        CommittedLog known = truth.log();
-        for (long next = from + 1; next <= Math.min(index, known.lastIndex()); next++) {
-            checkSame(node, log.read(next), known.frame(next));
+        CommittedLog referenceLog = oracle.log();
+        for (long next = from + 1; next <= Math.min(index, referenceLog.lastIndex()); next++) {
+            checkSame(node, log.read(next), referenceLog.frame(next));
         }
-        if (index > known.lastIndex()) {
+        if (index > referenceLog.lastIndex()) {
             LogFrame frame = log.read(index);
             Violation.unless(
                     frame != null && node.id().equals(elected.get(frame.term())),
@@ -103,12 +111,12 @@ final class ClusterCheck {
                     "%s commits %s, which is no frame of a term of its own; committed is %s",
                     node.id(),
                     index,
-                    known.lastIndex());
-            long first = known.lastIndex() + 1;
-            known.commit(log, index);
+                    referenceLog.lastIndex());
+            long first = referenceLog.lastIndex() + 1;
+            referenceLog.commit(log, index);
             checkElectable();
             for (long next = first; next <= index; next++) {
-                countCopies(known.frame(next));
+                countCopies(referenceLog.frame(next));
             }
         }
     }
@@ -119,7 +127,7 @@ final class ClusterCheck {
                     nodes.stream()
                             .filter(
                                     node ->
-                                            node.isJustWiped()
+                                            node.isRecentlyWiped()
                                                     || frame.term()
                                                             .equals(
                                                                     node.durableTerm(
@@ -130,33 +138,35 @@ final class ClusterCheck {
         }
     }
 
-    /** A replica that surely goes by strategy sync has written a frame. */
+    /** Records a frame written by a replica that is known to use the sync strategy. */
     void appendedUnderSync(ClusterNode node, LogFrame frame) {
         if (frame.kind() == FrameKind.RECORD && node.id().equals(elected.get(frame.term()))) {
-            promisedUnderSync.put(frame.index(), frame.term());
+            syncFrameTerms.put(frame.index(), frame.term());
         }
     }
 
-    private boolean isPromisedUnderSync(LogFrame frame) {
-        return frame.term().equals(promisedUnderSync.get(frame.index()));
+    private boolean isWrittenUnderSync(LogFrame frame) {
+        return frame.term().equals(syncFrameTerms.get(frame.index()));
     }
 
     /**
-     * A master answers the producers of all records up to a position, committed or not.
+     * Checks that a master may acknowledge all records up to a position, whether or not they are
+     * committed.
      *
-     * @param isSync whether it surely goes by strategy sync
+     * @param isSync whether the master is known to use the sync strategy
      */
-    void answersEarly(ClusterNode node, MessageLog log, long position, boolean isSync) {
+    void checkEarlyAcknowledgement(
+            ClusterNode node, MessageLog log, long position, boolean isSync) {
         Violation.unless(
                 !isSync,
                 Rule.ACKNOWLEDGED_IS_COMMITTED,
                 "%s answers producers before the commit, under strategy sync",
                 node.id());
-        for (long next = truth.log().lastIndex() + 1; next <= log.bounds().lastIndex(); next++) {
+        for (long next = oracle.log().lastIndex() + 1; next <= log.bounds().lastIndex(); next++) {
             LogFrame frame = log.read(next);
             Violation.unless(
                     frame == null
-                            || !isPromisedUnderSync(frame)
+                            || !isWrittenUnderSync(frame)
                             || BatchRecord.of(frame.payload()).endPosition() > position,
                     Rule.ACKNOWLEDGED_IS_COMMITTED,
                     "%s answers producers of frame %s, which was written under strategy sync and is"
@@ -167,9 +177,9 @@ final class ClusterCheck {
     }
 
     /**
-     * A send is acknowledged.
+     * Checks an acknowledged send.
      *
-     * @param copiesMin that it was promised under strategy sync
+     * @param copiesMin the number of copies that the sync strategy guarantees for the send
      * @param zonesMin the number of zones that these copies must be in
      */
     void acknowledged(ClusterNode node, SendProbe send, int copiesMin, int zonesMin) {
@@ -177,7 +187,7 @@ final class ClusterCheck {
         long index = log.indexOf(send.messages().getLast().position());
         LogFrame frame = index > 0 ? log.read(index) : null;
         losses.acknowledged(send, frame);
-        if (frame != null && isPromisedUnderSync(frame)) {
+        if (frame != null && isWrittenUnderSync(frame)) {
             acknowledgedUnderSync(send, frame, copiesMin, zonesMin);
         } else {
             acknowledgedEarly(node, send, index);
@@ -188,8 +198,8 @@ final class ClusterCheck {
             SendProbe send, LogFrame frame, int copiesMin, int zonesMin) {
         send.checkCommitted();
         long position = BatchRecord.of(frame.payload()).position();
-        // Who commits in vain was asked before what it had.
-        if (truth.isGivenUp(frame)) {
+        // Copies are not counted for a frame that an unclean election discarded.
+        if (oracle.isDiscarded(frame)) {
             return;
         }
         List<NodeId> copies = copiesAtCommit.getOrDefault(position, List.of());
@@ -200,22 +210,22 @@ final class ClusterCheck {
                 send.firstNumber(),
                 copies.size());
         Violation.unless(
-                copies.stream().map(TwoRooms::zone).distinct().count() >= zonesMin,
+                copies.stream().map(TwoZones::zone).distinct().count() >= zonesMin,
                 Rule.ENOUGH_ZONES,
                 "message %s is acknowledged with copies only on %s",
                 send.firstNumber(),
                 copies);
     }
 
-    private static void checkSame(ClusterNode node, @Nullable LogFrame is, LogFrame was) {
+    private static void checkSame(ClusterNode node, @Nullable LogFrame actual, LogFrame expected) {
         Violation.unless(
-                is != null && isSame(is, was),
+                actual != null && isSame(actual, expected),
                 Rule.COMMITTED_NEVER_CHANGES,
                 "%s has at %s, in term %s, something else than was committed there in term %s",
                 node.id(),
-                was.index(),
-                is == null ? "-" : is.term(),
-                was.term());
+                expected.index(),
+                actual == null ? "-" : actual.term(),
+                expected.term());
     }
 
     private static boolean isSame(LogFrame one, LogFrame other) {
@@ -225,25 +235,29 @@ final class ClusterCheck {
                 && one.payload().equals(other.payload());
     }
 
-    /** A replica begins to take commands. */
-    void master(Object life, Term term) {
+    /** Checks that a replica that starts to accept commands is the only master of its term. */
+    void checkSingleMaster(Object incarnation, Term term) {
         Violation.unless(
-                Objects.requireNonNullElse(masters.putIfAbsent(term, life), life) == life,
+                Objects.requireNonNullElse(masters.putIfAbsent(term, incarnation), incarnation)
+                        == incarnation,
                 Rule.ONE_MASTER_PER_TERM,
                 "term %s has two masters",
                 term);
     }
 
-    /** A replica cuts off what is behind an index. */
-    void cut(ClusterNode node, MessageLog log, long lastIndexKept) {
+    /**
+     * Checks that truncating a replica's log after {@code lastIndexKept} removes no committed
+     * frame.
+     */
+    void checkTruncation(ClusterNode node, MessageLog log, long lastIndexKept) {
         if (losses.isUndecided(group().term())) {
             return;
         }
-        long last = Math.min(log.bounds().lastIndex(), truth.log().lastIndex());
+        long last = Math.min(log.bounds().lastIndex(), oracle.log().lastIndex());
         for (long index = lastIndexKept + 1; index <= last; index++) {
             LogFrame frame = log.read(index);
             Violation.unless(
-                    frame == null || !isSame(frame, truth.log().frame(index)),
+                    frame == null || !isSame(frame, oracle.log().frame(index)),
                     Rule.CUT_IS_UNCOMMITTED,
                     "%s cuts off frame %s, which is committed",
                     node.id(),
@@ -251,12 +265,12 @@ final class ClusterCheck {
         }
     }
 
-    /** A replica keeps a frame that it will cut off. */
+    /** Records a frame that a replica quarantines before truncating it. */
     void quarantined(LogFrame frame) {
-        quarantined.addAll(Truth.numbers(frame));
+        quarantined.addAll(Oracle.numbers(frame));
     }
 
-    /** It may not be committed yet. */
+    /** Checks that a send acknowledged before its commit is durable on the master. */
     private void acknowledgedEarly(ClusterNode node, SendProbe send, long index) {
         Violation.unless(
                 index > 0 && node.isDurable(index),
@@ -264,44 +278,51 @@ final class ClusterCheck {
                 "message %s is acknowledged by %s, where it is not durable",
                 send.firstNumber(),
                 node.id());
-        // What waits may never become a message: it is recalled, or rolled back.
-        for (int i = 0; !send.isWaiting() && i < send.messages().size(); i++) {
+        // A scheduled or half message may never reach a queue, because it can be recalled or rolled
+        // back.
+        for (int i = 0; !send.isPending() && i < send.messages().size(); i++) {
             acknowledgedEarly.put(send.firstNumber() + i, node.id().value());
         }
     }
 
-    /** All nodes are back, and at rest. */
+    /**
+     * Checks that every acknowledged message is stored or quarantined. All nodes must be running
+     * and quiescent.
+     */
     void checkAcknowledgedIsKept() {
         losses.check(quarantined);
         acknowledgedEarly.forEach(
                 (number, node) ->
                         Violation.unless(
-                                truth.isStored(number) || quarantined.contains(number),
+                                oracle.isStored(number) || quarantined.contains(number),
                                 Rule.ACKNOWLEDGED_IS_KEPT,
                                 "message %s was acknowledged by %s and is nowhere",
                                 number,
                                 node));
     }
 
-    /** How many messages a failover has cost that were acknowledged before the commit. */
+    /**
+     * Returns the number of messages that were acknowledged before their commit and then lost in a
+     * failover.
+     */
     long lostToQuarantine() {
         return acknowledgedEarly.keySet().stream()
-                .filter(number -> !truth.isStored(number))
+                .filter(number -> !oracle.isStored(number))
                 .count();
     }
 
-    /** Every replica that an election could choose has all that is committed, on its disk. */
+    /** Checks that every electable replica has all committed frames on disk. */
     private void checkElectable() {
-        long last = truth.log().lastIndex();
+        long last = oracle.log().lastIndex();
         GroupRecord group = group();
         if (last == 0 || losses.isUndecided(group.term())) {
             return;
         }
-        Term term = truth.log().frame(last).term();
+        Term term = oracle.log().frame(last).term();
         for (ClusterNode node : nodes) {
-            boolean isIn = group.hasAll(node.id()) && node.hasDiskOf(group);
+            boolean isElectable = group.hasAll(node.id()) && node.hasDiskOf(group);
             Violation.unless(
-                    !isIn || term.equals(node.durableTerm(last)),
+                    !isElectable || term.equals(node.durableTerm(last)),
                     Rule.ELECTABLE_HAS_ALL,
                     "%s could be elected and lacks frame %s of term %s",
                     node.id(),
@@ -311,6 +332,6 @@ final class ClusterCheck {
     }
 
     private GroupRecord group() {
-        return Objects.requireNonNull(controller.state().group(Life.GROUP));
+        return Objects.requireNonNull(controller.state().group(Incarnation.GROUP));
     }
 }

@@ -5,22 +5,22 @@ import io.waystation.controller.ControllerState;
 import io.waystation.simulation.controller.LeaseRule;
 import io.waystation.spi.replication.ReplicationStrategy;
 
-/** What is broken on purpose in a run of a cluster, to see whether the checkers find it. */
+/** Deliberate bugs for a cluster simulation, which verify that the checkers detect them. */
 public interface ClusterFaults {
-    /** Nothing. */
+    /** Injects no bugs. */
     ClusterFaults NONE = new ClusterFaults() {};
 
-    /** The strategy that every node gets in place of a good one. */
+    /** Returns the strategy that every node uses instead of the correct one. */
     default ReplicationStrategy around(ReplicationStrategy strategy) {
         return strategy;
     }
 
-    /** What the controller makes of a command. */
+    /** Applies a command to the controller's state. */
     default ControllerState.Outcome apply(ControllerState state, ControllerCommand command) {
         return state.apply(command);
     }
 
-    /** How a node counts its leases, for one life of it. */
+    /** Returns the rule by which one incarnation of a node computes its lease expiry. */
     default LeaseRule leases() {
         return LeaseRule.REAL;
     }

@@ -37,15 +37,15 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** A machine with a disk, a replica on it, and a way to the others. */
+/** A simulated machine with a disk, one replica and a network connection. */
 final class ClusterNode {
     private static final int DRIFT_PPM_MAX = 10_000;
-    private static final long JUST_NS = 5_000_000_000L;
+    private static final long RECENT_WIPE_NS = 5_000_000_000L;
 
     private final NodeId id;
-    private final World world;
+    private final SharedContext context;
     private final SplittableRandom seeds;
-    private final Path folder;
+    private final Path directory;
     private final SimulatedStores stores;
     private final DriftingClock clock;
     private int wipes;
@@ -56,8 +56,8 @@ final class ClusterNode {
     private boolean stoppedCleanly = true;
     private @Nullable Running running;
 
-    /** What all nodes share. */
-    record World(
+    /** The simulation components that all nodes share. */
+    record SharedContext(
             EventLoop loop,
             List<NodeId> members,
             SimulatedNetwork network,
@@ -65,47 +65,47 @@ final class ClusterNode {
             GroupOptions options,
             ReplicationStrategy strategy,
             Supplier<LeaseRule> leases,
-            Truth truth,
+            Oracle oracle,
             Wire wire,
-            BiConsumer<ClusterNode, Life> rebuilding) {}
+            BiConsumer<ClusterNode, Incarnation> rebuilding) {}
 
-    /** Takes a message to the node where it arrives. */
+    /** Delivers a message to its destination node. */
     @FunctionalInterface
     interface Wire {
         void deliver(NodeId from, NodeId to, ByteBuffer message);
     }
 
-    /** From start to crash or stop. */
+    /** The state of one run of the node's process, from its start to its crash or stop. */
     private static final class Running {
         final SimulatedEnvironment environment;
         final SimulatedGroupStore store;
-        final Life life;
+        final Incarnation incarnation;
         final SimulatedMastership mastership;
 
         Running(
                 SimulatedEnvironment environment,
                 SimulatedGroupStore store,
-                Life life,
+                Incarnation incarnation,
                 SimulatedMastership mastership) {
             this.environment = environment;
             this.store = store;
-            this.life = life;
+            this.incarnation = incarnation;
             this.mastership = mastership;
         }
     }
 
-    ClusterNode(NodeId id, World world, SplittableRandom seeds) {
+    ClusterNode(NodeId id, SharedContext context, SplittableRandom seeds) {
         this.id = id;
-        this.world = world;
+        this.context = context;
         this.seeds = seeds;
-        this.folder = Path.of(id.value());
+        this.directory = Path.of(id.value());
         this.stores =
                 new SimulatedStores(
-                        new SeededDiskBehaviour(world.loop(), seeds.split()),
-                        world.truth()::checkApplied);
+                        new SeededDiskBehaviour(context.loop(), seeds.split()),
+                        context.oracle()::checkApplied);
         this.clock =
                 new DriftingClock(
-                        world.loop(),
+                        context.loop(),
                         seeds.nextInt(2 * DRIFT_PPM_MAX) - DRIFT_PPM_MAX,
                         seeds.nextInt());
     }
@@ -118,114 +118,121 @@ final class ClusterNode {
         return running != null;
     }
 
-    Life life() {
-        return now().life;
+    Incarnation incarnation() {
+        return requireRunning().incarnation;
     }
 
     ConfigurationDocument configuration() {
-        return now().mastership.configuration();
+        return requireRunning().mastership.configuration();
     }
 
     MastershipAdmin admin() {
-        return now().mastership.admin();
+        return requireRunning().mastership.admin();
     }
 
-    /** What its replica was last told of the document; nothing before the first decision. */
-    Map<String, String> toldOptions() {
-        GroupDecision told = running == null ? null : running.mastership.latest();
-        return told == null ? Map.of() : told.options();
+    /**
+     * Returns the group options of the replica's latest decision, or an empty map before the first
+     * decision.
+     */
+    Map<String, String> appliedOptions() {
+        GroupDecision decision = running == null ? null : running.mastership.latest();
+        return decision == null ? Map.of() : decision.options();
     }
 
-    /** Copies without which nothing that it acknowledges now may be acknowledged. */
+    /**
+     * Returns the number of copies that the node's current options require for an acknowledgement.
+     */
     int copiesMin() {
-        GroupOptions options = world.options().with(toldOptions());
+        GroupOptions options = context.options().with(appliedOptions());
         return options.belowMinimum() == BelowMinimum.REFUSE ? options.minInSync() : 1;
     }
 
     SimulatedGroupStore store() {
-        return now().store;
+        return requireRunning().store;
     }
 
     boolean isMaster() {
-        return running != null && running.life.engine().isMaster();
+        return running != null && running.incarnation.engine().isMaster();
     }
 
     void start(ClusterCheck check) {
         SimulatedEnvironment environment =
-                new SimulatedEnvironment(world.loop(), clock, seeds.split());
-        SimulatedGroupStore store = stores.open(Life.GROUP, folder);
+                new SimulatedEnvironment(context.loop(), clock, seeds.split());
+        SimulatedGroupStore store = stores.open(Incarnation.GROUP, directory);
         SimulatedMastership mastership =
                 new SimulatedMastership(
-                        id, environment, clock, world.controller(), world.leases().get());
-        Life life = new Life(id, world.members(), environment, store, new Told());
-        running = new Running(environment, store, life, mastership);
-        world.network().plug(id, peer -> now().life.engine().disconnected(peer));
+                        id, environment, clock, context.controller(), context.leases().get());
+        Incarnation incarnation =
+                new Incarnation(id, context.members(), environment, store, new NodeListener());
+        running = new Running(environment, store, incarnation, mastership);
+        context.network()
+                .plug(id, peer -> requireRunning().incarnation.engine().disconnected(peer));
         attach(check);
     }
 
-    private final class Told implements Life.Told {
+    private final class NodeListener implements Incarnation.Listener {
         @Override
-        public void master() {
-            // Asked for when somebody wants to know.
+        public void onMaster() {
+            // The simulation polls for the master instead.
         }
 
         @Override
-        public void expired(Life life, PopExpired expired) {
-            // Nobody uses POP here.
+        public void onPopExpired(Incarnation incarnation, PopExpired expired) {
+            // The cluster simulation has no POP consumers.
         }
 
         @Override
-        public void rebuild(Life life) {
-            world.rebuilding().accept(ClusterNode.this, life);
+        public void onRebuild(Incarnation incarnation) {
+            context.rebuilding().accept(ClusterNode.this, incarnation);
         }
     }
 
     void attach(ClusterCheck check) {
-        Running now = now();
+        Running current = requireRunning();
         Mastership mastership =
-                now.mastership.open(
-                        Life.GROUP,
+                current.mastership.open(
+                        Incarnation.GROUP,
                         identity(),
-                        () -> LogEnd.of(now.store.log().bounds()),
+                        () -> LogEnd.of(current.store.log().bounds()),
                         ownOptions());
         ReplicaPorts ports =
                 new ReplicaPorts(
-                        world.options(),
+                        context.options(),
                         this::send,
                         mastership,
                         (term, tail) -> tail.forEach(check::quarantined));
-        now.life.attach(new WatchedReplica(world.strategy(), this, check), ports);
+        current.incarnation.attach(new CheckedStrategy(context.strategy(), this, check), ports);
     }
 
     private Map<String, String> ownOptions() {
-        Map<String, String> own = new TreeMap<>(world.options().asMap());
-        own.put(GroupOptions.STRATEGY, world.strategy().name());
+        Map<String, String> own = new TreeMap<>(context.options().asMap());
+        own.put(GroupOptions.STRATEGY, context.strategy().name());
         return own;
     }
 
     private boolean send(NodeId to, ByteBuffer message) {
         ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message.duplicate()).flip();
-        return world.network().send(id, to, () -> world.wire().deliver(id, to, copy));
+        return context.network().send(id, to, () -> context.wire().deliver(id, to, copy));
     }
 
     void receive(NodeId from, ByteBuffer message) {
-        now().life.engine().receive(from, message);
+        requireRunning().incarnation.engine().receive(from, message);
     }
 
-    /** The process ends at once. */
+    /** Kills the process without a shutdown. */
     void crash(boolean isSilent) {
-        Running now = now();
-        now.life.crash();
+        Running current = requireRunning();
+        current.incarnation.crash();
         leave(isSilent);
         stoppedCleanly = false;
         boots++;
-        stores.crash(folder, seeds);
+        stores.crash(directory, seeds);
     }
 
-    /** After {@link Life#stop}. */
+    /** Releases the node's resources after {@link Incarnation#stop} has completed. */
     void close() {
-        now().life.close();
-        now().life.crash();
+        requireRunning().incarnation.close();
+        requireRunning().incarnation.crash();
         leave(false);
         stoppedCleanly = true;
     }
@@ -233,14 +240,14 @@ final class ClusterNode {
     private void leave(boolean isSilent) {
         isRolledBack = isRolledBack();
         running = null;
-        world.network().unplug(id, isSilent);
+        context.network().unplug(id, isSilent);
     }
 
-    /** The disk is replaced; the node must be down. */
+    /** Replaces the disk with an empty one. The node must be down. */
     void wipe() {
-        stores.wipe(folder);
+        stores.wipe(directory);
         wipes++;
-        wipedNs = world.loop().nowNs();
+        wipedNs = context.loop().nowNs();
         hasDiskCopy = false;
     }
 
@@ -249,14 +256,16 @@ final class ClusterNode {
     }
 
     void copyDisk() {
-        stores.copy(folder, folder.resolve("copy"));
+        stores.copy(directory, directory.resolve("copy"));
         hasDiskCopy = true;
     }
 
-    /** The copy takes the place of the disk, under the same identity; the node must be down. */
+    /**
+     * Replaces the disk with its earlier copy, keeping the disk's identity. The node must be down.
+     */
     void rollBackDisk() {
-        stores.copy(folder.resolve("copy"), folder);
-        wipedNs = world.loop().nowNs();
+        stores.copy(directory.resolve("copy"), directory);
+        wipedNs = context.loop().nowNs();
         hasDiskCopy = false;
         isRolledBack = true;
     }
@@ -266,15 +275,17 @@ final class ClusterNode {
         return isRolledBack;
     }
 
-    /** The process does nothing for a while, or the whole machine with its monotonic clock. */
+    /**
+     * Pauses the process. If {@code isSuspended} is set, the machine's monotonic clock pauses too.
+     */
     void freeze(long ns, boolean isSuspended) {
-        now().environment.freezeUntil(world.loop().nowNs() + ns);
+        requireRunning().environment.freezeUntil(context.loop().nowNs() + ns);
         if (isSuspended) {
-            world.loop().after(ns, () -> clock.suspended(ns));
+            context.loop().after(ns, () -> clock.suspended(ns));
         }
     }
 
-    void jump(long ms) {
+    void jumpClock(long ms) {
         clock.jump(ms);
     }
 
@@ -287,7 +298,7 @@ final class ClusterNode {
                 true);
     }
 
-    // --- for the checkers
+    // --- accessors for the checkers
 
     boolean holdsLease() {
         return running != null && running.mastership.holdsLease();
@@ -297,16 +308,16 @@ final class ClusterNode {
         return durableTerm(index) != null;
     }
 
-    /** Whether its disk was replaced so lately that others may not know yet. */
-    boolean isJustWiped() {
-        return world.loop().nowNs() - wipedNs < JUST_NS;
+    /** Returns whether the disk was replaced so recently that other nodes may not have noticed. */
+    boolean isRecentlyWiped() {
+        return context.loop().nowNs() - wipedNs < RECENT_WIPE_NS;
     }
 
     @Nullable Term durableTerm(long index) {
-        return stores.durableTerm(folder, index);
+        return stores.durableTerm(directory, index);
     }
 
-    /** Whether its disk is the one that the controller knows of. */
+    /** Returns whether the node still has the disk that it registered with the controller. */
     boolean hasDiskOf(GroupRecord group) {
         Registration registration = group.registrations().get(id);
         return !isRolledBack()
@@ -314,9 +325,11 @@ final class ClusterNode {
                 && registration.report().identity().isSameData(identity());
     }
 
-    /** Whether the log has nothing but what is committed, and all of that is applied. */
-    boolean isAtRest() {
-        long last = world.truth().log().lastIndex();
+    /**
+     * Returns whether the log contains exactly the committed frames and all of them are applied.
+     */
+    boolean isQuiescent() {
+        long last = context.oracle().log().lastIndex();
         return running != null
                 && running.store.appliedIndex() == last
                 && running.store.log().bounds().lastIndex() == last;
@@ -335,7 +348,7 @@ final class ClusterNode {
                                 + running.mastership.latest());
     }
 
-    private Running now() {
+    private Running requireRunning() {
         if (running == null) {
             throw new IllegalStateException(id + " is down");
         }

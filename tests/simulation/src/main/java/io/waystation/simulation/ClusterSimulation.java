@@ -24,73 +24,80 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * One run of a group of three nodes with one to five voters of a controller, decided by its seed
- * alone. When the misfortune is over, the nodes come to rest and are looked at, and once more after
- * all of them have lost power at once.
+ * A deterministic, seeded simulation of a three-node broker group and a controller with one to five
+ * voters. After the faults end, it waits until the nodes are quiescent and checks their state. It
+ * repeats the check after a simultaneous power loss on all nodes.
  */
-public final class ClusterSimulation implements Misfortune.Repairs {
+public final class ClusterSimulation implements ClusterFaultInjector.NodeControl {
     private static final long MS = 1_000_000;
     private static final long STEP_NS = 20 * MS;
-    private static final long REST_MAX_NS = 120_000 * MS;
+    private static final long QUIESCENCE_TIMEOUT_NS = 120_000 * MS;
     private static final int PAUSE_MAX_NS = (int) (16 * MS);
-    private static final int MISFORTUNE_ONE_IN = 60;
-    private static final int LOOK_ONE_IN = 10;
+    private static final int FAULT_ONE_IN = 60;
+    private static final int UNCLEAN_ELECTION_POLL_ONE_IN = 10;
     private static final int ZONE_CRASH_ONE_IN = 300;
     private static final int ROLLBACK_ONE_IN = 40;
     private static final int COMMANDS_PER_ROUND_MAX = 500;
     private static final int NODES = 3;
     private static final int VOTERS = 5;
-    private static final int FOUNDERS = 3;
+    private static final int INITIAL_VOTERS = 3;
 
     private final EventLoop loop = new EventLoop();
     private final RandomGenerator random;
-    private final Truth truth = new Truth();
-    private final Promises promises = new Promises();
+    private final Oracle oracle = new Oracle();
+    private final ReplyTracker replies = new ReplyTracker();
     private final SimulatedNetwork network;
     private final SimulatedController controller;
     private final List<ClusterNode> nodes = new ArrayList<>();
     private final ClusterCheck check;
     private final Workload workload;
     private final Readers readers;
-    private final Misfortune misfortune;
+    private final ClusterFaultInjector faultInjector;
     private final Operators operators;
-    private final LossCheck losses = new LossCheck(truth);
+    private final LossCheck losses = new LossCheck(oracle);
     private final @Nullable UncleanElections uncleanElections;
     private @Nullable Rollbacks rollbacks;
     private boolean hasZones;
 
-    /** What a run has come by: to see that it was worth running. */
+    /** The statistics of a run, which show whether it exercised the intended paths. */
     public record Report(
             int acknowledged,
             long committedMessages,
             long messagesRead,
             long terms,
-            long changesOfTheSet,
+            long inSyncChanges,
             long revisions,
-            long setsOfVoters,
+            long voterSetVersions,
             long lostToQuarantine,
             int uncleanElections,
-            long lostByThem,
+            long lostToUncleanElections,
             Map<Refusal.Reason, Integer> refusals) {}
 
-    /** What operators do beside changing options and members. */
-    public enum Powers {
+    /**
+     * The actions that simulated operators may take in addition to changing options and members.
+     */
+    public enum OperatorActions {
         NONE,
-        /** They change to sync and async: sends may be acknowledged before they are committed. */
+        /**
+         * Operators switch between sync and async, so sends may be acknowledged before they are
+         * committed.
+         */
         CHANGE_STRATEGY,
-        /** They elect masters that may lack something, when there are no others. */
+        /** Operators force an unclean election when no in-sync replica is available. */
         ELECT_UNCLEAN
     }
 
     /**
-     * @param strategy of every node
-     * @param powers of operators
-     * @param faults what is broken on purpose, to see whether it is found
+     * Creates a simulation.
+     *
+     * @param strategy the replication strategy of every node
+     * @param operatorActions the additional actions that operators may take
+     * @param faults the deliberate bugs that the checkers should detect
      */
     public ClusterSimulation(
             long seed,
             ReplicationStrategy strategy,
-            Powers powers,
+            OperatorActions operatorActions,
             GroupOptions options,
             ClusterFaults faults) {
         SplittableRandom seeds = new SplittableRandom(seed);
@@ -101,11 +108,11 @@ public final class ClusterSimulation implements Misfortune.Repairs {
                         loop, seeds.split(), network, LeaseTimes.DEFAULT, faults::apply);
         List<NodeId> voters =
                 IntStream.rangeClosed(1, VOTERS).mapToObj(i -> new NodeId("voter-" + i)).toList();
-        controller.startVoters(voters, voters.subList(0, FOUNDERS));
+        controller.startVoters(voters, voters.subList(0, INITIAL_VOTERS));
         List<NodeId> members =
                 IntStream.rangeClosed(1, NODES).mapToObj(i -> new NodeId("node-" + i)).toList();
-        ClusterNode.World world =
-                new ClusterNode.World(
+        ClusterNode.SharedContext context =
+                new ClusterNode.SharedContext(
                         loop,
                         members,
                         network,
@@ -113,41 +120,48 @@ public final class ClusterSimulation implements Misfortune.Repairs {
                         options,
                         faults.around(strategy),
                         faults::leases,
-                        truth,
+                        oracle,
                         this::deliver,
                         this::rebuild);
-        members.forEach(id -> nodes.add(new ClusterNode(id, world, seeds.split())));
-        check = new ClusterCheck(truth, controller, nodes, losses);
-        readers = new Readers(truth, seeds.split());
-        workload = new Workload(truth, promises, new SimulatedClock(loop), seeds.split());
-        // What is acknowledged early must not be lost with its disk: that could not be told from a
-        // fault.
-        misfortune =
-                new Misfortune(
+        members.forEach(id -> nodes.add(new ClusterNode(id, context, seeds.split())));
+        check = new ClusterCheck(oracle, controller, nodes, losses);
+        readers = new Readers(oracle, seeds.split());
+        workload = new Workload(oracle, replies, new SimulatedClock(loop), seeds.split());
+        // Disks are wiped only in plain runs. Otherwise an acknowledged message could be lost with
+        // its only disk, which would look like a bug.
+        faultInjector =
+                new ClusterFaultInjector(
                         loop,
                         seeds.split(),
                         network,
                         controller,
                         nodes,
                         this,
-                        powers == Powers.NONE);
+                        operatorActions == OperatorActions.NONE);
         operators =
-                new Operators(seeds.split(), controller, nodes, powers == Powers.CHANGE_STRATEGY);
+                new Operators(
+                        seeds.split(),
+                        controller,
+                        nodes,
+                        operatorActions == OperatorActions.CHANGE_STRATEGY);
         uncleanElections =
-                powers == Powers.ELECT_UNCLEAN
+                operatorActions == OperatorActions.ELECT_UNCLEAN
                         ? new UncleanElections(loop, seeds.split(), nodes, this, losses)
                         : null;
-        controller.order(new GroupCommand.Configure(Life.GROUP, members));
+        controller.commitNow(new GroupCommand.Configure(Incarnation.GROUP, members));
     }
 
-    /** Places the nodes in {@link TwoRooms} with {@code minZones=2}; whole rooms then fail too. */
-    public ClusterSimulation inTwoRooms() {
+    /**
+     * Places the nodes in the zones of {@link TwoZones} with {@code minZones=2}, and enables
+     * outages of entire zones.
+     */
+    public ClusterSimulation inTwoZones() {
         hasZones = true;
-        controller.order(TwoRooms.configuration());
+        controller.commitNow(TwoZones.configuration());
         return this;
     }
 
-    /** Disks also return older than they were. Only with {@link Powers#NONE}. */
+    /** Enables rolling disks back to earlier copies. Requires {@link OperatorActions#NONE}. */
     public ClusterSimulation withRollbacks() {
         rollbacks = new Rollbacks(loop, random, controller, nodes, this);
         return this;
@@ -159,30 +173,32 @@ public final class ClusterSimulation implements Misfortune.Repairs {
     }
 
     /**
-     * @throws Violation when a checker finds something
+     * Runs the simulation and returns its statistics.
+     *
+     * @throws Violation if a checker detects a broken invariant
      */
     public Report run() {
         nodes.forEach(this::start);
-        rest();
+        quiesceAndCheck();
         int rounds = 1 + random.nextInt(3);
         for (int left = rounds; left > 0; left--) {
-            live(random.nextInt(COMMANDS_PER_ROUND_MAX));
+            runWorkload(random.nextInt(COMMANDS_PER_ROUND_MAX));
             if (random.nextBoolean()) {
                 repairAll();
-                rest();
+                quiesceAndCheck();
             }
         }
         repairAll();
-        rest();
+        quiesceAndCheck();
         nodes.forEach(node -> crash(node, random.nextBoolean()));
         nodes.forEach(this::start);
-        rest();
+        quiesceAndCheck();
         check.checkAcknowledgedIsKept();
         operators.check();
         GroupRecord group = group();
         return new Report(
-                promises.acknowledged(),
-                truth.messages().size(),
+                replies.acknowledged(),
+                oracle.messages().size(),
                 readers.messagesRead(),
                 group.term().number(),
                 group.version(),
@@ -191,64 +207,68 @@ public final class ClusterSimulation implements Misfortune.Repairs {
                 check.lostToQuarantine(),
                 losses.elections(),
                 losses.lost(),
-                promises.refusals());
+                replies.refusals());
     }
 
-    private void live(int commands) {
+    private void runWorkload(int commands) {
         int burst = 0;
         if (uncleanElections != null) {
-            uncleanElections.strikeLater();
+            uncleanElections.scheduleOutage();
         }
-        int least = uncleanElections == null ? 0 : COMMANDS_PER_ROUND_MAX;
-        for (int left = Math.max(least, commands); left > 0; left--) {
+        int commandsMin = uncleanElections == null ? 0 : COMMANDS_PER_ROUND_MAX;
+        for (int left = Math.max(commandsMin, commands); left > 0; left--) {
             burst = burst > 0 ? burst - 1 : random.nextInt(10) == 0 ? random.nextInt(30) : 0;
             if (burst == 0) {
                 loop.runUntil(loop.nowNs() + random.nextInt(PAUSE_MAX_NS));
             }
-            if (random.nextInt(MISFORTUNE_ONE_IN) == 0) {
-                misfortune.strike();
+            if (random.nextInt(FAULT_ONE_IN) == 0) {
+                faultInjector.injectFault();
             }
             if (hasZones && random.nextInt(ZONE_CRASH_ONE_IN) == 0) {
-                misfortune.crashZone();
+                faultInjector.crashZone();
             }
             if (rollbacks != null && random.nextInt(ROLLBACK_ONE_IN) == 0) {
-                rollbacks.strike();
+                rollbacks.injectFault();
             }
             ClusterNode node = target();
-            if (uncleanElections != null && random.nextInt(LOOK_ONE_IN) == 0) {
-                uncleanElections.look(node);
+            if (uncleanElections != null && random.nextInt(UNCLEAN_ELECTION_POLL_ONE_IN) == 0) {
+                uncleanElections.electIfNeeded(node);
             }
             if (node.isUp()) {
-                giveCommand(node);
+                submitCommand(node);
                 operators.mayAct();
-                readers.readSomething(node.life().engine().view());
+                readers.readRandomly(node.incarnation().engine().view());
             }
         }
     }
 
-    private void giveCommand(ClusterNode node) {
-        promises.givenTo(node.life());
+    private void submitCommand(ClusterNode node) {
+        replies.setTarget(node.incarnation());
         int copiesMin = node.copiesMin();
-        int zonesMin = TwoRooms.promisedBy(node);
-        SendProbe.Check ofSend =
+        int zonesMin = TwoZones.zonesRequiredBy(node);
+        SendProbe.Check sendCheck =
                 send ->
                         check.acknowledged(
                                 node,
                                 send,
                                 Math.min(copiesMin, node.copiesMin()),
-                                Math.min(zonesMin, TwoRooms.promisedBy(node)));
+                                Math.min(zonesMin, TwoZones.zonesRequiredBy(node)));
         if (uncleanElections == null) {
-            workload.giveCommand(node.life().engine(), ofSend);
+            workload.submitCommand(node.incarnation().engine(), sendCheck);
         } else {
-            workload.giveSimpleCommand(node.life().engine(), ofSend);
+            workload.submitSimpleCommand(node.incarnation().engine(), sendCheck);
         }
     }
 
-    /** Clients know a master, mostly; for a while there may be one that is none any more. */
+    /**
+     * Picks the node for the next command: usually one that considers itself master, even if
+     * deposed, and sometimes any node.
+     */
     private ClusterNode target() {
         List<ClusterNode> masters = nodes.stream().filter(ClusterNode::isMaster).toList();
-        List<ClusterNode> among = masters.isEmpty() || random.nextInt(10) == 0 ? nodes : masters;
-        return among.get(random.nextInt(among.size()));
+        List<ClusterNode> candidates =
+                masters.isEmpty() || random.nextInt(10) == 0 ? nodes : masters;
+        return candidates.get(random.nextInt(candidates.size()));
     }
 
     private void deliver(NodeId from, NodeId to, ByteBuffer message) {
@@ -259,12 +279,12 @@ public final class ClusterSimulation implements Misfortune.Repairs {
         }
     }
 
-    // --- what is done about misfortune
+    // --- node lifecycle operations for fault injection
 
     @Override
     public void crash(ClusterNode node, boolean isSilent) {
         if (node.isUp()) {
-            promises.crash(node.life());
+            replies.crash(node.incarnation());
             node.crash(isSilent);
         }
     }
@@ -278,21 +298,21 @@ public final class ClusterSimulation implements Misfortune.Repairs {
 
     @Override
     public void stop(ClusterNode node) {
-        Life life = node.life();
-        life.stop();
-        waitForStop(node, life);
+        Incarnation incarnation = node.incarnation();
+        incarnation.stop();
+        waitForStop(node, incarnation);
     }
 
-    private void waitForStop(ClusterNode node, Life life) {
+    private void waitForStop(ClusterNode node, Incarnation incarnation) {
         loop.after(
                 STEP_NS,
                 () -> {
-                    if (node.isUp() && node.life() == life) {
-                        if (life.isStopped()) {
+                    if (node.isUp() && node.incarnation() == incarnation) {
+                        if (incarnation.isStopped()) {
                             node.close();
-                            promises.crash(life);
+                            replies.crash(incarnation);
                         } else {
-                            waitForStop(node, life);
+                            waitForStop(node, incarnation);
                         }
                     }
                 });
@@ -300,74 +320,79 @@ public final class ClusterSimulation implements Misfortune.Repairs {
 
     @Override
     public void reattach(ClusterNode node) {
-        node.life().detach();
+        node.incarnation().detach();
         node.attach(check);
     }
 
-    /** An empty disk gets everything from the master, as a copy of its data does. */
-    private void rebuild(ClusterNode node, Life life) {
-        life.engine()
+    /**
+     * Simulates a rebuild by wiping the disk. The replica then replicates the entire log from the
+     * master, which is equivalent to copying its data.
+     */
+    private void rebuild(ClusterNode node, Incarnation incarnation) {
+        incarnation
+                .engine()
                 .retire(
                         () ->
                                 loop.after(
                                         1,
                                         () -> {
-                                            if (node.isUp() && node.life() == life) {
+                                            if (node.isUp() && node.incarnation() == incarnation) {
                                                 crash(node, false);
                                                 node.wipe();
                                                 start(node);
                                             }
                                         }),
-                        why -> {});
+                        reason -> {});
     }
 
     private void repairAll() {
         network.heal();
-        controller.voters().forEach(misfortune::startVoter);
+        controller.voters().forEach(faultInjector::startVoter);
         nodes.forEach(
                 node -> {
-                    if (node.isUp() && node.life().isStopping()) {
+                    if (node.isUp() && node.incarnation().isStopping()) {
                         crash(node, false);
                     }
                     start(node);
                 });
     }
 
-    // --- rest
+    // --- quiescence
 
-    private void rest() {
-        long limit = loop.nowNs() + REST_MAX_NS;
+    private void quiesceAndCheck() {
+        long limit = loop.nowNs() + QUIESCENCE_TIMEOUT_NS;
         do {
             loop.runUntil(loop.nowNs() + STEP_NS);
             repairAll();
-            operators.takeAllBack();
+            operators.restoreAllMembers();
             if (loop.nowNs() > limit) {
-                promises.checkAllKept();
+                replies.checkAllReplied();
                 throw new Violation(
                         Rule.GROUP_LIVES,
                         "the group does not come to rest at "
-                                + truth.log().lastIndex()
+                                + oracle.log().lastIndex()
                                 + ": "
                                 + nodes);
             }
-        } while (!isAtRest());
-        StateOfGroup replayed = Replay.of(truth.log(), truth.queues().keySet());
+        } while (!isQuiescent());
+        ObservedGroupState replayed = Replay.of(oracle.log(), oracle.queues().keySet());
         for (ClusterNode node : nodes) {
-            StateOfGroup.of(node.life(), truth.queues().keySet()).checkSameAs(replayed);
-            truth.checkQueues(node.store());
+            ObservedGroupState.of(node.incarnation(), oracle.queues().keySet())
+                    .checkSameAs(replayed);
+            oracle.checkQueues(node.store());
         }
     }
 
-    private boolean isAtRest() {
-        return promises.isEmpty()
+    private boolean isQuiescent() {
+        return replies.isEmpty()
                 && nodes.stream().filter(ClusterNode::isMaster).count() == 1
-                && nodes.stream().allMatch(ClusterNode::isAtRest)
+                && nodes.stream().allMatch(ClusterNode::isQuiescent)
                 && group().inSync().size() == nodes.size()
-                && operators.areObeyed();
+                && operators.isConfigurationApplied();
     }
 
     private GroupRecord group() {
-        GroupRecord group = controller.state().group(Life.GROUP);
+        GroupRecord group = controller.state().group(Incarnation.GROUP);
         if (group == null) {
             throw new IllegalStateException("no group");
         }

@@ -12,16 +12,16 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Offsets and locks: what was asked for, in order. When a command is acknowledged, what readers see
- * is what it asked for, or what a later one did.
+ * Records the requested consumer offsets and queue locks in order. Checks that after a command is
+ * acknowledged, readers see its value or that of a later command.
  */
 final class ConsumerState {
-    private static final String NOBODY = "";
+    private static final String NO_OWNER = "";
 
-    /** Stands for the first offset of a queue, which retention decides. */
+    /** A placeholder for the first offset of a queue, which depends on retention. */
     private static final long QUEUE_START = -2;
 
-    private final Promises promises;
+    private final ReplyTracker replies;
     private final Map<Key, List<Long>> offsets = new HashMap<>();
     private final Map<Key, List<String>> owners = new HashMap<>();
 
@@ -32,42 +32,44 @@ final class ConsumerState {
         }
     }
 
-    ConsumerState(Promises promises) {
-        this.promises = promises;
+    ConsumerState(ReplyTracker replies) {
+        this.replies = replies;
     }
 
     void updateOffsets(GroupEngine engine, String group, long[] queues, long[] toOffsets) {
-        Map<Key, Integer> asked = new HashMap<>();
+        Map<Key, Integer> requested = new HashMap<>();
         for (int i = 0; i < queues.length; i++) {
             Key key = new Key(group, queues[i]);
-            asked.put(key, ask(offsets, key, toOffsets[i]));
+            requested.put(key, recordRequest(offsets, key, toOffsets[i]));
         }
         engine.updateOffsets(
                 group,
                 queues,
                 toOffsets,
-                promises.expect(
-                        "update offsets of " + group, checkOffsets(engine, asked), refusal -> {}));
+                replies.expect(
+                        "update offsets of " + group,
+                        checkOffsets(engine, requested),
+                        refusal -> {}));
     }
 
-    /** An offset of which nobody hears whether it was written. */
+    /** Submits a one-way offset update, which has no response. */
     void noteOffset(GroupEngine engine, String group, long queue, long toOffset) {
-        ask(offsets, new Key(group, queue), toOffset);
+        recordRequest(offsets, new Key(group, queue), toOffset);
         engine.noteOffset(group, queue, toOffset);
     }
 
     void deleteGroup(GroupEngine engine, String group, boolean forgetsOffsets) {
-        Map<Key, Integer> asked = new HashMap<>();
+        Map<Key, Integer> requested = new HashMap<>();
         if (forgetsOffsets) {
             List.copyOf(offsets.keySet()).stream()
                     .filter(key -> key.group().equals(group))
-                    .forEach(key -> asked.put(key, ask(offsets, key, -1L)));
+                    .forEach(key -> requested.put(key, recordRequest(offsets, key, -1L)));
         }
         engine.deleteGroup(
                 group,
                 forgetsOffsets,
-                promises.expect(
-                        "delete group " + group, checkOffsets(engine, asked), refusal -> {}));
+                replies.expect(
+                        "delete group " + group, checkOffsets(engine, requested), refusal -> {}));
     }
 
     /** A topic may grow, which gives its consumer groups an offset in each added queue. */
@@ -78,34 +80,36 @@ final class ConsumerState {
                         .map(Map.Entry::getKey)
                         .toList();
         offsets.forEach(
-                (key, asked) -> {
-                    if (asked.getLast() == -1
+                (key, requested) -> {
+                    if (requested.getLast() == -1
                             && consumed.stream().anyMatch(key::hasSameGroupAndTopic)) {
-                        asked.add(QUEUE_START);
+                        requested.add(QUEUE_START);
                     }
                 });
     }
 
-    private Runnable checkOffsets(GroupEngine engine, Map<Key, Integer> asked) {
+    private Runnable checkOffsets(GroupEngine engine, Map<Key, Integer> requested) {
         return () ->
-                asked.forEach(
+                requested.forEach(
                         (key, since) -> {
                             long seen = engine.view().offset(key.group(), key.queue());
                             boolean mayBeAtStart =
                                     Objects.requireNonNull(offsets.get(key))
                                                     .lastIndexOf(QUEUE_START)
                                             >= since;
-                            // Retention may have moved the queue's start since.
+                            // Retention may have advanced the queue's start since the offset was
+                            // set.
                             if (!mayBeAtStart
                                     || seen > engine.view().queue(key.queue()).minOffset()) {
-                                checkAsked(offsets, key, since, seen);
+                                checkRequested(offsets, key, since, seen);
                             }
                         });
     }
 
     void lock(GroupEngine engine, String group, String client, long[] queues) {
-        Map<Key, Integer> asked = askForOwner(group, client, queues);
-        Promises.Promise promise = promises.expect("lock for " + client, () -> {}, refusal -> {});
+        Map<Key, Integer> requested = recordOwnerRequest(group, client, queues);
+        ReplyTracker.PendingReply reply =
+                replies.expect("lock for " + client, () -> {}, refusal -> {});
         engine.lock(
                 group,
                 client,
@@ -113,59 +117,59 @@ final class ConsumerState {
                 new Reply<>() {
                     @Override
                     public void done(long[] held) {
-                        promise.committed();
+                        reply.committed();
                         for (long queue : held) {
                             Key key = new Key(group, queue);
-                            int since = Objects.requireNonNull(asked.get(key));
-                            checkAsked(owners, key, since, owner(engine, key));
+                            int since = Objects.requireNonNull(requested.get(key));
+                            checkRequested(owners, key, since, owner(engine, key));
                         }
                     }
 
                     @Override
                     public void refused(Refusal refusal) {
-                        promise.refused(refusal);
+                        reply.refused(refusal);
                     }
                 });
     }
 
     void unlock(GroupEngine engine, String group, String client, long[] queues) {
-        askForOwner(group, NOBODY, queues);
+        recordOwnerRequest(group, NO_OWNER, queues);
         engine.unlock(
                 group,
                 client,
                 queues,
-                promises.expect("unlock for " + client, () -> {}, refusal -> {}));
+                replies.expect("unlock for " + client, () -> {}, refusal -> {}));
     }
 
-    private Map<Key, Integer> askForOwner(String group, String owner, long[] queues) {
-        Map<Key, Integer> asked = new HashMap<>();
+    private Map<Key, Integer> recordOwnerRequest(String group, String owner, long[] queues) {
+        Map<Key, Integer> requested = new HashMap<>();
         for (long queue : queues) {
             Key key = new Key(group, queue);
-            asked.put(key, ask(owners, key, owner));
+            requested.put(key, recordRequest(owners, key, owner));
         }
-        return asked;
+        return requested;
     }
 
     private static String owner(GroupEngine engine, Key key) {
         String owner = engine.view().lockOwner(key.group(), key.queue());
-        return owner == null ? NOBODY : owner;
+        return owner == null ? NO_OWNER : owner;
     }
 
-    /** Notes what is asked for, and gives its place in the order. */
-    private static <T> int ask(Map<Key, List<T>> all, Key key, T value) {
-        List<T> asked = all.computeIfAbsent(key, k -> new ArrayList<>());
-        asked.add(value);
-        return asked.size() - 1;
+    /** Appends a requested value to the key's history and returns its index there. */
+    private static <T> int recordRequest(Map<Key, List<T>> all, Key key, T value) {
+        List<T> requested = all.computeIfAbsent(key, k -> new ArrayList<>());
+        requested.add(value);
+        return requested.size() - 1;
     }
 
-    private static <T> void checkAsked(Map<Key, List<T>> all, Key key, int since, T seen) {
-        List<T> asked = Objects.requireNonNull(all.get(key));
+    private static <T> void checkRequested(Map<Key, List<T>> all, Key key, int since, T seen) {
+        List<T> requested = Objects.requireNonNull(all.get(key));
         Violation.unless(
-                asked.subList(since, asked.size()).contains(seen),
+                requested.subList(since, requested.size()).contains(seen),
                 Rule.ACKNOWLEDGED_IS_COMMITTED,
                 "%s is acknowledged at %s, but %s is seen",
                 key,
-                asked.get(since),
+                requested.get(since),
                 seen);
     }
 }

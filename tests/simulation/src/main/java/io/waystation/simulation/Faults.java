@@ -3,33 +3,36 @@ package io.waystation.simulation;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.store.GroupStore;
 
-/** What is broken on purpose in a run, to see whether the checkers find it. */
+/** Deliberate bugs for a simulation run, which verify that the checkers detect them. */
 public interface Faults {
-    /** Nothing. */
+    /** Injects no bugs. */
     Faults NONE = new Faults() {};
 
     /**
-     * Whether each applied frame is compared with what is committed; without, other checkers have
-     * to find what was applied too early.
+     * Returns whether each applied frame is compared with the committed log. If not, other checkers
+     * must detect frames that are applied too early.
      */
     default boolean checksApplied() {
         return true;
     }
 
-    /** The store that the engine gets in place of a good one. */
+    /** Returns the store that the engine uses instead of the correct one. */
     default GroupStore around(GroupStore store) {
         return store;
     }
 
-    /** What is told of the group that the consumers by POP get in place of what they should. */
-    default Life.Told around(Life.Told told) {
-        return told;
+    /**
+     * Returns the listener that passes group events to the POP consumers instead of the correct
+     * one.
+     */
+    default Incarnation.Listener around(Incarnation.Listener listener) {
+        return listener;
     }
 
     /**
-     * The strategy that the engine gets in place of a good one.
+     * Returns the strategy that the engine uses instead of the correct one.
      *
-     * @param store the engine's
+     * @param store the engine's store
      */
     default ReplicationStrategy around(ReplicationStrategy strategy, GroupStore store) {
         return strategy;

@@ -19,37 +19,42 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Holds what an unclean election has cost against what its operator was told before, and sees to it
- * that all of it is in quarantine when everybody is back.
+ * Checks that an unclean election loses no more messages than the estimate shown to the operator,
+ * and that all lost messages are in quarantine once every node is back.
  */
 final class LossCheck {
-    private final Truth truth;
-    private final Map<Asked, Long> told = new HashMap<>();
+    private final Oracle oracle;
+    private final Map<EstimateKey, Long> estimates = new HashMap<>();
     private final List<Election> elections = new ArrayList<>();
 
-    /** By number, the term in which a message was acknowledged. */
+    /** The term in which each message was acknowledged, by message number. */
     private final Map<Long, Term> acknowledged = new HashMap<>();
 
     private int generation;
-    private @Nullable Elect next;
-    private Term lastBefore = Term.NONE;
+    private @Nullable Elect pendingElection;
+    private Term termBeforeElection = Term.NONE;
 
-    private record Asked(long version, NodeId candidate) {}
+    private record EstimateKey(long version, NodeId candidate) {}
 
     /**
-     * @param generation that it began
-     * @param lostMax how many messages were to be lost at most
-     * @param lost those that were acknowledged, by number
+     * An unclean election and its losses.
+     *
+     * @param generation the generation that the election started
+     * @param lostMax the estimated upper limit of lost messages
+     * @param lost the numbers of the lost acknowledged messages
      */
     private record Election(int generation, long lostMax, Set<Long> lost) {}
 
-    LossCheck(Truth truth) {
-        this.truth = truth;
+    LossCheck(Oracle oracle) {
+        this.oracle = oracle;
     }
 
-    /** An operator is told what an election would cost; the least of it counts. */
-    void told(long version, NodeId candidate, Loss loss) {
-        told.merge(new Asked(version, candidate), loss.messagesMax(), Math::min);
+    /**
+     * Records a loss estimate shown to an operator. The lowest estimate for a version and candidate
+     * is checked.
+     */
+    void recordEstimate(long version, NodeId candidate, Loss loss) {
+        estimates.merge(new EstimateKey(version, candidate), loss.messagesMax(), Math::min);
     }
 
     int elections() {
@@ -61,82 +66,91 @@ final class LossCheck {
     }
 
     /**
-     * Somebody is elected.
+     * Records an election if it is unclean.
      *
-     * @param last term before
+     * @param last the term before the election
      */
     void elected(Elect elect, Term term, Term last) {
         if (term.generation() > last.generation()) {
-            next = elect;
-            lastBefore = last;
+            pendingElection = elect;
+            termBeforeElection = last;
         }
     }
 
-    /** Whether nobody has said yet what is left after an unclean election. */
+    /**
+     * Returns whether the term follows an unclean election whose surviving log is not yet known,
+     * because no replica has committed since.
+     */
     boolean isUndecided(Term term) {
         return term.generation() > generation;
     }
 
     /**
-     * A replica commits: if it is the first after an unclean election, what it has is the truth.
+     * Handles a commit. The log of the first replica that commits after an unclean election becomes
+     * the reference log.
      */
-    void mayBegin(MessageLog log, long index) {
+    void startGenerationIfNew(MessageLog log, long index) {
         LogFrame top = log.read(index);
-        Elect election = next;
+        Elect election = pendingElection;
         if (top == null || election == null || top.term().generation() <= generation) {
             return;
         }
         generation = top.term().generation();
         long kept = 0;
-        while (kept < truth.log().lastIndex()
-                && truth.log().frame(kept + 1).equals(log.read(kept + 1))) {
+        while (kept < oracle.log().lastIndex()
+                && oracle.log().frame(kept + 1).equals(log.read(kept + 1))) {
             kept++;
         }
         Set<Long> lost = new HashSet<>();
         acknowledged.forEach(
                 (number, term) -> {
-                    // What an earlier master had alone was lost, or not, when the next was elected.
-                    if (truth.isStored(number) || term.equals(lastBefore)) {
+                    // Uncommitted messages of earlier masters were already kept or lost at earlier
+                    // elections, so they do not count here.
+                    if (oracle.isStored(number) || term.equals(termBeforeElection)) {
                         lost.add(number);
                     }
                 });
-        truth.giveUp(kept);
+        oracle.discardAfter(kept);
         elections.add(
                 new Election(
                         generation,
-                        told.getOrDefault(
-                                new Asked(election.expectedVersion(), election.candidate()),
+                        estimates.getOrDefault(
+                                new EstimateKey(election.expectedVersion(), election.candidate()),
                                 Long.MAX_VALUE),
                         lost));
     }
 
-    /** Whether a replica commits that does not know of the last election. */
-    boolean isOfThePast(MessageLog log, long index) {
+    /**
+     * Returns whether the commit comes from a replica that has missed the last unclean election.
+     */
+    boolean isStaleCommit(MessageLog log, long index) {
         LogFrame last = log.read(index);
         return last != null
                 && last.term().generation() < generation
-                && !(index <= truth.log().lastIndex() && truth.log().frame(index).equals(last));
+                && !(index <= oracle.log().lastIndex() && oracle.log().frame(index).equals(last));
     }
 
-    void committedInVain(MessageLog log, long from, long index) {
+    void recordStaleCommit(MessageLog log, long from, long index) {
         for (long next = from + 1; next <= index; next++) {
             LogFrame frame = log.read(next);
             boolean isNew =
                     frame != null
-                            && !truth.isGivenUp(frame)
-                            && !(next <= truth.log().lastIndex()
-                                    && truth.log().frame(next).equals(frame));
+                            && !oracle.isDiscarded(frame)
+                            && !(next <= oracle.log().lastIndex()
+                                    && oracle.log().frame(next).equals(frame));
             if (isNew) {
-                truth.committedInVain(Objects.requireNonNull(frame));
+                oracle.recordStaleCommit(Objects.requireNonNull(frame));
             }
         }
     }
 
     /**
-     * @param frame that holds it, at whoever has acknowledged it
+     * Records the messages of an acknowledged send.
+     *
+     * @param frame the frame that contains the send on the acknowledging replica
      */
     void acknowledged(SendProbe send, @Nullable LogFrame frame) {
-        for (int i = 0; frame != null && !send.isWaiting() && i < send.messages().size(); i++) {
+        for (int i = 0; frame != null && !send.isPending() && i < send.messages().size(); i++) {
             long number = send.firstNumber() + i;
             acknowledged.put(number, frame.term());
             elections.stream()
@@ -147,13 +161,13 @@ final class LossCheck {
     }
 
     /**
-     * All nodes are back, and at rest.
+     * Checks the losses of each election. All nodes must be running and quiescent.
      *
-     * @param quarantined numbers of messages
+     * @param quarantined the numbers of the quarantined messages
      */
     void check(Set<Long> quarantined) {
         for (Election election : elections) {
-            election.lost.removeIf(truth::isStored);
+            election.lost.removeIf(oracle::isStored);
             Violation.unless(
                     election.lost.size() <= election.lostMax,
                     Rule.LOSS_IS_TOLD,

@@ -27,19 +27,24 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Operators who change the group's options and members, drain nodes, and say who votes, in the
- * configuration document, at any node and not knowing of each other. What they are told is held
- * against what became of their changes.
+ * Simulates concurrent operators who edit the configuration document through any node. They change
+ * group options, members and voters, and drain nodes. Each response is checked against the actual
+ * outcome of the change.
  */
 final class Operators {
     private static final int ACT_ONE_IN = 40;
-    private static final String MIN_IN_SYNC = Configuration.key(Life.GROUP, "minInSync");
-    private static final String MEMBERS = Configuration.key(Life.GROUP, Configuration.MEMBERS);
-    private static final String STRATEGY = Configuration.key(Life.GROUP, GroupOptions.STRATEGY);
-    private static final String LAG_MS = Configuration.key(Life.GROUP, "inSyncLagMs");
+    private static final String MIN_IN_SYNC = Configuration.key(Incarnation.GROUP, "minInSync");
+    private static final String MEMBERS =
+            Configuration.key(Incarnation.GROUP, Configuration.MEMBERS);
+    private static final String STRATEGY =
+            Configuration.key(Incarnation.GROUP, GroupOptions.STRATEGY);
+    private static final String LAG_MS = Configuration.key(Incarnation.GROUP, "inSyncLagMs");
 
-    /** None is less than what the checkers promise. */
-    private static final List<Optional<String>> MINIMA =
+    /**
+     * The values for {@code minInSync}. None is below the number of copies that the checkers
+     * require.
+     */
+    private static final List<Optional<String>> MIN_IN_SYNC_VALUES =
             List.of(Optional.of("2"), Optional.of("3"), Optional.empty());
 
     private static final List<Optional<String>> STRATEGIES =
@@ -52,13 +57,15 @@ final class Operators {
     private final SimulatedController controller;
     private final List<ClusterNode> nodes;
     private final boolean changeStrategy;
-    private final Set<String> carriedOut = new HashSet<>();
-    private final Set<String> toldNo = new HashSet<>();
+    private final Set<String> applied = new HashSet<>();
+    private final Set<String> rejected = new HashSet<>();
     private int lastOperator;
-    private @Nullable Violation lie;
+    private @Nullable Violation wrongResponse;
 
     /**
-     * @param changeStrategy whether they do that, too
+     * Creates the operators.
+     *
+     * @param changeStrategy whether they also change the replication strategy
      */
     Operators(
             RandomGenerator random,
@@ -69,10 +76,10 @@ final class Operators {
         this.random = random;
         this.controller = controller;
         this.nodes = nodes;
-        controller.observe(this::confirmed);
+        controller.observe(this::onCommandApplied);
     }
 
-    /** Now and then one or two of them do something. */
+    /** Occasionally submits one or two random configuration changes. */
     void mayAct() {
         if (random.nextInt(ACT_ONE_IN) == 0) {
             for (int left = 1 + random.nextInt(2); left > 0; left--) {
@@ -90,7 +97,7 @@ final class Operators {
         var unused =
                 document.read()
                         .thenCompose(now -> change(document, author, now))
-                        .whenComplete((outcome, failure) -> told(author, outcome));
+                        .whenComplete((outcome, failure) -> checkResponse(author, outcome));
     }
 
     private CompletionStage<Outcome> change(
@@ -138,7 +145,8 @@ final class Operators {
                 seen.revision(),
                 author,
                 Map.of(
-                        MIN_IN_SYNC, MINIMA.get(random.nextInt(MINIMA.size())),
+                        MIN_IN_SYNC,
+                                MIN_IN_SYNC_VALUES.get(random.nextInt(MIN_IN_SYNC_VALUES.size())),
                         LAG_MS, LAGS.get(random.nextInt(LAGS.size()))));
     }
 
@@ -146,17 +154,20 @@ final class Operators {
         return members.stream().map(node -> node.id().value()).collect(Collectors.joining("+"));
     }
 
-    /** Nobody can be at rest who has no part in the group. */
-    void takeAllBack() {
+    /**
+     * Restores all nodes as group members, because a removed node cannot catch up and become
+     * quiescent.
+     */
+    void restoreAllMembers() {
         Configuration now = controller.state().configuration();
         String all = names(nodes);
-        GroupRecord group = controller.state().group(Life.GROUP);
+        GroupRecord group = controller.state().group(Incarnation.GROUP);
         boolean isComplete = group != null && group.members().size() == nodes.size();
         if (!now.values().getOrDefault(MEMBERS, isComplete ? all : "").equals(all)) {
             Map<String, String> values = new HashMap<>(now.values());
             values.put(MEMBERS, all);
             lastOperator++;
-            controller.order(
+            controller.commitNow(
                     new ReplaceConfiguration(
                             lastOperator,
                             "operator " + lastOperator,
@@ -167,63 +178,72 @@ final class Operators {
         }
     }
 
-    private void confirmed(ControllerCommand command) {
+    private void onCommandApplied(ControllerCommand command) {
         if (command instanceof ReplaceConfiguration replace) {
             Violation.unless(
-                    carriedOut.add(replace.author()) && !toldNo.contains(replace.author()),
+                    applied.add(replace.author()) && !rejected.contains(replace.author()),
                     Rule.OPERATORS_ARE_TOLD,
-                    "the change of %s is carried out twice, or after he was told no",
+                    "the change of %s was applied twice, or after it was rejected",
                     replace.author());
         }
     }
 
-    /** Without an outcome it may have been carried out, or may yet be. */
-    private void told(String author, @Nullable Outcome outcome) {
-        boolean isCarriedOut = carriedOut.contains(author);
+    /**
+     * Checks the response to a change. A null outcome means that the change may have been applied
+     * or may still be.
+     */
+    private void checkResponse(String author, @Nullable Outcome outcome) {
+        boolean isApplied = applied.contains(author);
         if (outcome instanceof Outcome.Overtaken) {
-            toldNo.add(author);
-            if (isCarriedOut) {
-                lie =
+            rejected.add(author);
+            if (isApplied) {
+                wrongResponse =
                         new Violation(
-                                Rule.OPERATORS_ARE_TOLD, author + " is told no, and it is done");
+                                Rule.OPERATORS_ARE_TOLD,
+                                author + " got a rejection for an applied change");
             }
         } else if (outcome instanceof Outcome.Done done
-                && !isCarriedOut
+                && !isApplied
                 && done.now().since(0).stream().anyMatch(each -> each.author().equals(author))) {
-            lie = new Violation(Rule.OPERATORS_ARE_TOLD, author + " is told of what is not done");
+            wrongResponse =
+                    new Violation(
+                            Rule.OPERATORS_ARE_TOLD,
+                            author + " got a success for an unapplied change");
         }
     }
 
     /**
-     * @throws Violation when one of them was told a lie
+     * Checks that the responses and the revision count match the applied changes.
+     *
+     * @throws Violation if an operator received a wrong response
      */
     void check() {
-        if (lie != null) {
-            throw lie;
+        if (wrongResponse != null) {
+            throw wrongResponse;
         }
         Violation.unless(
-                controller.state().configuration().revision() == carriedOut.size(),
+                controller.state().configuration().revision() == applied.size(),
                 Rule.OPERATORS_ARE_TOLD,
                 "%s changes made revision %s",
-                carriedOut.size(),
+                applied.size(),
                 controller.state().configuration().revision());
     }
 
     /**
-     * Whether every replica has been told what the document says, no drained one is master, and
-     * those vote who shall.
+     * Returns whether the configuration is in effect: every replica has its options, the master is
+     * not drained, and the voters are the configured ones.
      */
-    boolean areObeyed() {
-        Map<String, String> wanted = controller.state().configuration().ofGroup(Life.GROUP);
-        GroupRecord group = controller.state().group(Life.GROUP);
+    boolean isConfigurationApplied() {
+        Map<String, String> desired = controller.state().configuration().ofGroup(Incarnation.GROUP);
+        GroupRecord group = controller.state().group(Incarnation.GROUP);
         NodeId master = group == null ? null : group.master();
         boolean isMasterLegal = group != null && master != null && group.isElectable(master);
         List<NodeId> voters = controller.state().configuration().voters();
-        boolean doVote =
+        boolean votersMatch =
                 voters.isEmpty()
                         || controller.state().voters().nodes().equals(new HashSet<>(voters));
         return isMasterLegal
-                && doVote
-                && nodes.stream().allMatch(node -> wanted.equals(node.toldOptions()));
+                && votersMatch
+                && nodes.stream().allMatch(node -> desired.equals(node.appliedOptions()));
     }
 }

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Consumers by POP, who acknowledge, ask for more time, forget, say the same twice; and what the
- * broker does for messages that nobody acknowledged.
+ * Simulates POP consumers that acknowledge messages, extend their invisible time, abandon them and
+ * send duplicate requests. Also performs the broker's redelivery of unacknowledged messages.
  */
 final class PopConsumers {
     private static final int GROUPS = 2;
@@ -37,54 +37,59 @@ final class PopConsumers {
     private static final long DRAIN_INVISIBLE_MS = 5_000;
     private static final long ROUND_NS = 1_000_000_000;
 
-    private final Truth truth;
-    private final Promises promises;
+    private final Oracle oracle;
+    private final ReplyTracker replies;
     private final PopLedger ledger;
     private final RandomGenerator random;
     private final List<Popped> held = new ArrayList<>();
 
-    /** Questions without an answer yet, each an object of its own. */
+    /**
+     * The acknowledgements in flight. Each is wrapped in an array so that duplicate requests remain
+     * distinct.
+     */
     private final Set<Popped[]> settling = new LinkedHashSet<>();
 
     private final Set<Popped[]> changing = new LinkedHashSet<>();
 
-    /** Deliveries whose time was over. */
+    /** The number of deliveries whose invisible time expired. */
     private int expirations;
 
-    PopConsumers(Truth truth, Promises promises, PopLedger ledger, RandomGenerator random) {
-        this.truth = truth;
-        this.promises = promises;
+    PopConsumers(Oracle oracle, ReplyTracker replies, PopLedger ledger, RandomGenerator random) {
+        this.oracle = oracle;
+        this.replies = replies;
         this.ledger = ledger;
         this.random = random;
     }
 
-    /** Does something by chance. */
-    void giveCommand(Life life, String topic) {
-        int chance = random.nextInt(10);
-        if (chance < 5 || held.isEmpty()) {
-            pop(life, topic);
-        } else if (chance < 8) {
-            acknowledge(life.engine(), pick());
-        } else if (chance < 9) {
-            change(life.engine(), pick());
+    /** Submits a random POP command. */
+    void submitCommand(Incarnation incarnation, String topic) {
+        int roll = random.nextInt(10);
+        if (roll < 5 || held.isEmpty()) {
+            pop(incarnation, topic);
+        } else if (roll < 8) {
+            acknowledge(incarnation.engine(), pick());
+        } else if (roll < 9) {
+            change(incarnation.engine(), pick());
         } else {
-            life.engine()
+            incarnation
+                    .engine()
                     .pops()
                     .putRequestMode(
                             new RequestMode(group(), topic, random.nextBoolean(), 0),
-                            promises.expect("request mode", () -> {}, refusal -> {}));
+                            replies.expect("request mode", () -> {}, refusal -> {}));
         }
     }
 
-    private void pop(Life life, String topic) {
+    private void pop(Incarnation incarnation, String topic) {
         int invisibleMs = 1 + random.nextInt(INVISIBLE_MS_MAX);
         int waitMs = random.nextInt(3) == 0 ? random.nextInt(1_000) : 0;
-        life.engine()
+        incarnation
+                .engine()
                 .pops()
                 .pop(
                         probe(
-                                life,
-                                wanted(
+                                incarnation,
+                                popRequest(
                                         group(),
                                         topic,
                                         1 + random.nextInt(MESSAGES_MAX),
@@ -93,22 +98,23 @@ final class PopConsumers {
                                 this::keep));
     }
 
-    private PopProbe probe(Life life, PopCommand.Wanted wanted, Consumer<List<Popped>> to) {
+    private PopProbe probe(
+            Incarnation incarnation, PopCommand.Wanted request, Consumer<List<Popped>> to) {
         return new PopProbe(
-                wanted,
-                truth,
-                promises,
-                life::read,
+                request,
+                oracle,
+                replies,
+                incarnation::read,
                 popped -> {
                     popped.forEach(
                             each ->
-                                    ledger.given(
+                                    ledger.delivered(
                                             each.receipt(), each.number(), each.invisibleMs()));
                     to.accept(popped);
                 });
     }
 
-    private static PopCommand.Wanted wanted(
+    private static PopCommand.Wanted popRequest(
             String group, String topic, int messages, long invisibleMs, long waitMs) {
         return new PopCommand.Wanted(
                 group,
@@ -127,7 +133,10 @@ final class PopConsumers {
         return "%RETRY%" + group + "_" + topic;
     }
 
-    /** What it was given is acknowledged later, or never. */
+    /**
+     * Keeps delivered messages for later requests. The oldest ones beyond the limit are never
+     * acknowledged.
+     */
     private void keep(List<Popped> popped) {
         held.addAll(popped);
         while (held.size() > HELD_MAX) {
@@ -135,39 +144,43 @@ final class PopConsumers {
         }
     }
 
-    /** Now and then it stays, to be used twice. */
+    /**
+     * Picks a random held message. Occasionally the message stays in the list, so that its receipt
+     * is used twice.
+     */
     private Popped pick() {
         int index = random.nextInt(held.size());
         return random.nextInt(4) == 0 ? held.get(index) : held.remove(index);
     }
 
     private void acknowledge(GroupEngine engine, Popped popped) {
-        Popped[] asked = {popped};
-        long askedNs = ledger.nowNs();
-        Promises.Promise promise =
-                promises.expect(
+        Popped[] request = {popped};
+        long requestedNs = ledger.nowNs();
+        ReplyTracker.PendingReply pending =
+                replies.expect(
                         "acknowledge " + popped,
                         () -> {
-                            settling.remove(asked);
-                            ledger.settled(popped.receipt(), popped.number(), askedNs);
+                            settling.remove(request);
+                            ledger.settled(popped.receipt(), popped.number(), requestedNs);
                         },
                         refusal -> {
-                            settling.remove(asked);
+                            settling.remove(request);
                             if (refusal.reason() == Refusal.Reason.IN_DOUBT) {
-                                ledger.perhapsSettled(popped.receipt(), popped.number());
+                                ledger.possiblySettled(popped.receipt(), popped.number());
                             }
                         });
-        settling.add(asked);
+        settling.add(request);
         engine.pops()
-                .acknowledge(popped.receipt().group(), List.of(popped.receipt()), reply(promise));
+                .acknowledge(popped.receipt().group(), List.of(popped.receipt()), reply(pending));
     }
 
     private void change(GroupEngine engine, Popped popped) {
         int invisibleMs = random.nextInt(INVISIBLE_MS_MAX);
         PopReceipt before = popped.receipt();
-        Popped[] asked = {popped};
-        changing.add(asked);
-        Promises.Promise promise = promises.expect("change " + popped, () -> {}, refusal -> {});
+        Popped[] request = {popped};
+        changing.add(request);
+        ReplyTracker.PendingReply pending =
+                replies.expect("change " + popped, () -> {}, refusal -> {});
         engine.pops()
                 .changeInvisible(
                         before,
@@ -176,8 +189,8 @@ final class PopConsumers {
                         new Reply<>() {
                             @Override
                             public void done(Long popTimeMs) {
-                                promise.committed();
-                                changing.remove(asked);
+                                pending.committed();
+                                changing.remove(request);
                                 PopReceipt next =
                                         new PopReceipt(
                                                 before.group(),
@@ -190,29 +203,35 @@ final class PopConsumers {
 
                             @Override
                             public void refused(Refusal refusal) {
-                                promise.refused(refusal);
-                                changing.remove(asked);
+                                pending.refused(refusal);
+                                changing.remove(request);
                                 if (refusal.reason() == Refusal.Reason.IN_DOUBT) {
-                                    ledger.perhapsChanged(before, popped.number());
+                                    ledger.possiblyChanged(before, popped.number());
                                 }
                             }
                         });
     }
 
-    /** The node has crashed: what became of questions without an answer is not known. */
+    /** Records the outcome of all in-flight requests as unknown after a node crash. */
     void crash() {
-        settling.forEach(asked -> ledger.perhapsSettled(asked[0].receipt(), asked[0].number()));
-        changing.forEach(asked -> ledger.perhapsChanged(asked[0].receipt(), asked[0].number()));
+        settling.forEach(
+                request -> ledger.possiblySettled(request[0].receipt(), request[0].number()));
+        changing.forEach(
+                request -> ledger.possiblyChanged(request[0].receipt(), request[0].number()));
         settling.clear();
         changing.clear();
     }
 
-    /** As the broker: the message comes again under another number. */
-    void expired(Life life, PopExpired expired) {
+    /**
+     * Redelivers an expired message under a new number, as the broker does. Acknowledges the
+     * delivery if the message no longer exists.
+     */
+    void expired(Incarnation incarnation, PopExpired expired) {
         expirations++;
         PopReceipt receipt = expired.receipt();
         boolean[] isFound = new boolean[1];
-        life.store()
+        incarnation
+                .store()
                 .queue(receipt.queue())
                 .read(
                         receipt.offset(),
@@ -221,17 +240,21 @@ final class PopConsumers {
                         (offset, message) -> {
                             isFound[0] = offset == receipt.offset();
                             if (isFound[0]) {
-                                replace(life.engine(), receipt, TrueMessage.view(message));
+                                replace(
+                                        incarnation.engine(),
+                                        receipt,
+                                        CommittedMessage.view(message));
                             }
                             return true;
                         });
         if (!isFound[0]) {
-            life.engine()
+            incarnation
+                    .engine()
                     .pops()
                     .acknowledge(
                             receipt.group(),
                             List.of(receipt),
-                            reply(promises.expect("give up", () -> {}, refusal -> {})));
+                            reply(replies.expect("give up", () -> {}, refusal -> {})));
         }
     }
 
@@ -241,73 +264,81 @@ final class PopConsumers {
         MessageDraft draft = new MessageDraft(body, ByteBuffer.allocate(0));
         boolean isRetry = stored.topic().startsWith("%RETRY%");
         String topic = isRetry ? stored.topic() : retryTopic(receipt.group(), stored.topic());
-        Promises.Promise promise = promises.expect("replace " + receipt, () -> {}, refusal -> {});
+        ReplyTracker.PendingReply pending =
+                replies.expect("replace " + receipt, () -> {}, refusal -> {});
         engine.pops()
                 .replace(
                         receipt,
                         new SendCommand(topic, 0, 1, List.of(draft)) {
                             @Override
                             public void committed() {
-                                promise.committed();
+                                pending.committed();
                             }
 
                             @Override
                             public void refused(Refusal refusal) {
-                                promise.refused(refusal);
+                                pending.refused(refusal);
                             }
                         });
     }
 
-    private static Reply<Integer> reply(Promises.Promise promise) {
+    private static Reply<Integer> reply(ReplyTracker.PendingReply pending) {
         return new Reply<>() {
             @Override
             public void done(Integer settled) {
-                promise.committed();
+                pending.committed();
             }
 
             @Override
             public void refused(Refusal refusal) {
-                promise.refused(refusal);
+                pending.refused(refusal);
             }
         };
     }
 
-    /** Takes everything that is there until nothing comes any more: then nothing may be missing. */
-    void drain(Life life, EventLoop loop, int topics) {
-        long before = life.store().status().appliedPosition();
+    /** Consumes and acknowledges messages until no more arrive, then checks that none was lost. */
+    void drain(Incarnation incarnation, EventLoop loop, int topics) {
+        long before = incarnation.store().status().appliedPosition();
         int quiet = 0;
         for (int round = 0; quiet < QUIET_ROUNDS && round < ROUNDS_MAX; round++) {
-            int[] got = new int[1];
+            int[] received = new int[1];
             int expired = expirations;
             for (int group = 0; group < GROUPS; group++) {
                 for (int topic = 0; topic < topics; topic++) {
-                    PopCommand.Wanted wanted =
-                            wanted(
+                    PopCommand.Wanted request =
+                            popRequest(
                                     "pop-" + group,
                                     "topic-" + topic,
                                     DRAIN_MESSAGES,
                                     DRAIN_INVISIBLE_MS,
                                     0);
-                    life.engine()
+                    incarnation
+                            .engine()
                             .pops()
                             .pop(
                                     probe(
-                                            life,
-                                            wanted,
+                                            incarnation,
+                                            request,
                                             popped -> {
-                                                got[0] += popped.size();
+                                                received[0] += popped.size();
                                                 popped.forEach(
-                                                        each -> acknowledge(life.engine(), each));
+                                                        each ->
+                                                                acknowledge(
+                                                                        incarnation.engine(),
+                                                                        each));
                                             }));
                 }
             }
             loop.runUntil(loop.nowNs() + ROUND_NS);
-            // What has expired comes again, but where a disk is full that takes several tries.
-            boolean isQuiet = got[0] == 0 && expirations == expired && life.engine().isMaster();
+            // Expired messages are redelivered, but on a full disk the redelivery takes several
+            // attempts.
+            boolean isQuiet =
+                    received[0] == 0 && expirations == expired && incarnation.engine().isMaster();
             quiet = isQuiet ? quiet + 1 : 0;
         }
         for (int group = 0; group < GROUPS; group++) {
-            ledger.checkNoneLost("pop-" + group, before, life.engine().view(), life.store());
+            ledger.checkNoneLost(
+                    "pop-" + group, before, incarnation.engine().view(), incarnation.store());
         }
     }
 

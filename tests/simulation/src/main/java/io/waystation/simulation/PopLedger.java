@@ -16,51 +16,54 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Who has which message by POP, as consumers were told: a message is one consumer's at a time, a
- * receipt is honoured once, and nothing is lost. Messages that come again are known by the one that
- * they were first.
+ * Tracks POP deliveries as the consumers see them. Checks that only one consumer of a group holds a
+ * message at a time, that a receipt is accepted only once, and that no message is lost. A
+ * redelivered copy is identified by the number of its original message.
  */
 final class PopLedger {
     private static final long NS_PER_MS = 1_000_000;
 
-    private final Truth truth;
+    private final Oracle oracle;
     private final NodeClock clock;
-    private final Map<Message, Given> given = new HashMap<>();
+    private final Map<Message, Delivery> deliveries = new HashMap<>();
     private final Set<Message> settled = new HashSet<>();
-    private final Set<Message> perhapsSettled = new HashSet<>();
-    private final Map<Long, Long> firstOf = new HashMap<>();
+    private final Set<Message> possiblySettled = new HashSet<>();
+    private final Map<Long, Long> originalByCopy = new HashMap<>();
     private long lastCopy = 1L << 40;
     private int timesSettled;
 
-    /** What was given out before is in the log. */
+    /** Deliveries made before this time are known to be in the log. */
     private long loggedNs = Long.MIN_VALUE;
 
-    /** As a consumer group sees it. */
+    /** Identifies a message within one consumer group. */
     private record Message(String group, long number) {}
 
-    /** Until then nobody else may see it. */
-    private record Given(PopReceipt receipt, long givenNs, long untilNs, long invisibleMs) {}
+    /** A delivery. The message must be invisible to other consumers until {@code untilNs}. */
+    private record Delivery(PopReceipt receipt, long deliveredNs, long untilNs, long invisibleMs) {}
 
-    PopLedger(Truth truth, NodeClock clock) {
-        this.truth = truth;
+    PopLedger(Oracle oracle, NodeClock clock) {
+        this.oracle = oracle;
         this.clock = clock;
     }
 
-    /** How many deliveries were settled. */
+    /** Returns the number of acknowledged deliveries. */
     int timesSettled() {
         return timesSettled;
     }
 
-    /** A number for a message that takes the place of one. */
+    /** Allocates a number for the redelivered copy of a message. */
     long copyOf(long number) {
-        firstOf.put(++lastCopy, first(number));
+        originalByCopy.put(++lastCopy, originalOf(number));
         return lastCopy;
     }
 
-    /** A consumer was told that a message is its own. */
-    void given(PopReceipt receipt, long number, long invisibleMs) {
-        Message message = new Message(receipt.group(), first(number));
-        Given before = given.put(message, since(receipt, invisibleMs));
+    /**
+     * Records a delivery, and checks that the message is neither held by another consumer nor
+     * acknowledged.
+     */
+    void delivered(PopReceipt receipt, long number, long invisibleMs) {
+        Message message = new Message(receipt.group(), originalOf(number));
+        Delivery before = deliveries.put(message, newDelivery(receipt, invisibleMs));
         Violation.unless(
                 before == null || before.untilNs <= clock.monotonicNs(),
                 Rule.POP_GIVES_TO_ONE,
@@ -81,14 +84,15 @@ final class PopLedger {
     }
 
     /**
-     * The group has taken a consumer's word that it is done.
+     * Records that the group accepted a consumer's acknowledgement.
      *
-     * @param askedNs when the consumer said so: what is behind it in the log was given out later
+     * @param requestedNs the time at which the acknowledgement was sent; all earlier deliveries
+     *     precede it in the log
      */
-    void settled(PopReceipt receipt, long number, long askedNs) {
-        loggedNs = Math.max(loggedNs, askedNs);
-        Message message = new Message(receipt.group(), first(number));
-        Given held = given.remove(message);
+    void settled(PopReceipt receipt, long number, long requestedNs) {
+        loggedNs = Math.max(loggedNs, requestedNs);
+        Message message = new Message(receipt.group(), originalOf(number));
+        Delivery held = deliveries.remove(message);
         Violation.unless(
                 settled.add(message) && (held == null || held.receipt.equals(receipt)),
                 Rule.POP_SETTLES_ONCE,
@@ -99,15 +103,17 @@ final class PopLedger {
         timesSettled++;
     }
 
-    /** Whether the group has taken it is not known. */
-    void perhapsSettled(PopReceipt receipt, long number) {
-        perhapsSettled.add(new Message(receipt.group(), first(number)));
+    /** Records an acknowledgement whose outcome is unknown. */
+    void possiblySettled(PopReceipt receipt, long number) {
+        possiblySettled.add(new Message(receipt.group(), originalOf(number)));
     }
 
-    /** A delivery goes on with another receipt. */
+    /**
+     * Records that a delivery continues under a new receipt after a change of its invisible time.
+     */
     void changed(PopReceipt before, PopReceipt next, long number, long invisibleMs) {
-        Message message = new Message(before.group(), first(number));
-        Given held = given.put(message, since(next, invisibleMs));
+        Message message = new Message(before.group(), originalOf(number));
+        Delivery held = deliveries.put(message, newDelivery(next, invisibleMs));
         Violation.unless(
                 held == null || held.receipt.equals(before),
                 Rule.POP_SETTLES_ONCE,
@@ -117,42 +123,48 @@ final class PopLedger {
                 held);
     }
 
-    /** Whether it has got another time is not known. */
-    void perhapsChanged(PopReceipt receipt, long number) {
-        given.remove(new Message(receipt.group(), first(number)));
+    /** Records a change of the invisible time whose outcome is unknown. */
+    void possiblyChanged(PopReceipt receipt, long number) {
+        deliveries.remove(new Message(receipt.group(), originalOf(number)));
     }
 
-    /** What has not reached the log does not come there, and is given out again. */
-    void unlogged() {
-        given.values().removeIf(held -> held.givenNs >= loggedNs);
+    /**
+     * Discards the deliveries that may not have reached the log, because their messages can be
+     * delivered again.
+     */
+    void discardUnlogged() {
+        deliveries.values().removeIf(held -> held.deliveredNs >= loggedNs);
     }
 
-    /** A mastership begins: how much time is left may follow from the wall clock, which jumps. */
-    void mastership() {
-        unlogged();
-        given.replaceAll(
+    /**
+     * Shortens the invisible times when a new master takes over. The new master may compute the
+     * remaining time from the wall clock, which can jump.
+     */
+    void onNewMaster() {
+        discardUnlogged();
+        deliveries.replaceAll(
                 (message, held) -> {
-                    long goneMs = clock.wallMs() - held.receipt.popTimeMs();
-                    long leftMs = Math.clamp(held.invisibleMs - goneMs, 0, held.invisibleMs);
+                    long elapsedMs = clock.wallMs() - held.receipt.popTimeMs();
+                    long leftMs = Math.clamp(held.invisibleMs - elapsedMs, 0, held.invisibleMs);
                     long untilNs = clock.monotonicNs() + leftMs * NS_PER_MS;
-                    return new Given(
+                    return new Delivery(
                             held.receipt,
-                            held.givenNs,
+                            held.deliveredNs,
                             Math.min(untilNs, held.untilNs),
                             held.invisibleMs);
                 });
     }
 
     /**
-     * Every message that a group could have had was settled; those trimmed do not count.
+     * Checks that the consumer group acknowledged every message, except trimmed ones.
      *
-     * @param before messages that are committed from this position on are passed over
+     * @param before the position from which committed messages are ignored
      */
     void checkNoneLost(String group, long before, GroupView view, GroupStore store) {
         Set<Long> trimmed = new HashSet<>();
-        for (TrueMessage message : truth.messages()) {
+        for (CommittedMessage message : oracle.messages()) {
             if (message.offset() < store.queue(message.queue()).minOffset()) {
-                trimmed.add(first(message.number()));
+                trimmed.add(originalOf(message.number()));
             }
         }
         for (TopicSettings topic : view.topics()) {
@@ -160,7 +172,8 @@ final class PopLedger {
                 continue;
             }
             for (int id = 0; id < topic.readQueues(); id++) {
-                for (TrueMessage each : truth.queues().getOrDefault(topic.queue(id), List.of())) {
+                for (CommittedMessage each :
+                        oracle.queues().getOrDefault(topic.queue(id), List.of())) {
                     if (each.position() < before) {
                         checkNotLost(group, each, trimmed);
                     }
@@ -169,11 +182,11 @@ final class PopLedger {
         }
     }
 
-    private void checkNotLost(String group, TrueMessage each, Set<Long> trimmed) {
+    private void checkNotLost(String group, CommittedMessage each, Set<Long> trimmed) {
         Message message = new Message(group, each.number());
         Violation.unless(
                 settled.contains(message)
-                        || perhapsSettled.contains(message)
+                        || possiblySettled.contains(message)
                         || trimmed.contains(each.number()),
                 Rule.POP_LOSES_NOTHING,
                 "%s, offset %s of queue %x, was never settled and comes no more",
@@ -182,13 +195,13 @@ final class PopLedger {
                 each.queue());
     }
 
-    private Given since(PopReceipt receipt, long invisibleMs) {
+    private Delivery newDelivery(PopReceipt receipt, long invisibleMs) {
         long now = clock.monotonicNs();
-        return new Given(receipt, now, now + invisibleMs * NS_PER_MS, invisibleMs);
+        return new Delivery(receipt, now, now + invisibleMs * NS_PER_MS, invisibleMs);
     }
 
-    private long first(long number) {
-        @Nullable Long first = firstOf.get(number);
+    private long originalOf(long number) {
+        @Nullable Long first = originalByCopy.get(number);
         return first == null ? number : first;
     }
 }

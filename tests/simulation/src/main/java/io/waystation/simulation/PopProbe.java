@@ -11,33 +11,35 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
-/** Asks for messages by POP, and keeps what it is given. */
+/** A POP command that checks and collects the messages that it receives. */
 final class PopProbe extends PopCommand {
-    private final Truth truth;
-    private final Promises.Promise promise;
+    private final Oracle oracle;
+    private final ReplyTracker.PendingReply reply;
     private final Predicate<Runnable> reader;
-    private final Consumer<List<Popped>> whenGiven;
+    private final Consumer<List<Popped>> onDelivered;
     private final List<Place> places = new ArrayList<>();
     private final List<Long> numbers = new ArrayList<>();
 
-    /** A message that a consumer has. */
+    /** A message delivered to a consumer. */
     record Popped(PopReceipt receipt, long number, long invisibleMs) {}
 
     /**
-     * @param reader runs what may wait for the disk
-     * @param whenGiven takes what it gets
+     * Creates the command.
+     *
+     * @param reader runs tasks that may block on disk reads
+     * @param onDelivered receives the delivered messages
      */
     PopProbe(
-            Wanted wanted,
-            Truth truth,
-            Promises promises,
+            Wanted request,
+            Oracle oracle,
+            ReplyTracker replies,
             Predicate<Runnable> reader,
-            Consumer<List<Popped>> whenGiven) {
-        super(wanted);
-        this.truth = truth;
+            Consumer<List<Popped>> onDelivered) {
+        super(request);
+        this.oracle = oracle;
         this.reader = reader;
-        this.whenGiven = whenGiven;
-        this.promise = promises.expect("pop " + wanted, () -> {}, refusal -> {});
+        this.onDelivered = onDelivered;
+        this.reply = replies.expect("pop " + request, () -> {}, refusal -> {});
     }
 
     @Override
@@ -48,7 +50,7 @@ final class PopProbe extends PopCommand {
     @Override
     protected void take(Place place, int attempts, ByteBuffer message) {
         places.add(place);
-        numbers.add(truth.checkRead(place.offset(), message).number());
+        numbers.add(oracle.checkRead(place.offset(), message).number());
     }
 
     @Override
@@ -74,18 +76,18 @@ final class PopProbe extends PopCommand {
                             popTimeMs());
             popped.add(new Popped(receipt, numbers.get(i), wanted().invisibleMs()));
         }
-        whenGiven.accept(popped);
-        promise.committed();
+        onDelivered.accept(popped);
+        reply.committed();
     }
 
     @Override
     protected void nothing(boolean isFull) {
-        promise.committed();
-        whenGiven.accept(List.of());
+        reply.committed();
+        onDelivered.accept(List.of());
     }
 
     @Override
     public void refused(Refusal refusal) {
-        promise.refused(refusal);
+        reply.refused(refusal);
     }
 }

@@ -9,7 +9,9 @@ import io.waystation.spi.mastership.Mastership;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** A way to the controller that passes everything on; others override what they change. */
+/**
+ * A {@link Mastership} that delegates every call. Subclasses override the calls that they alter.
+ */
 class ProxyMastership implements Mastership {
     protected final Mastership real;
 

@@ -10,18 +10,21 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-/** Reads as consumers and tools do, at any time, and checks that all of it is committed. */
+/**
+ * Performs random reads, as consumers and tools do, and checks that they return only committed
+ * messages.
+ */
 final class Readers {
     private static final int MESSAGES_MAX = 20;
     private static final int BYTES_MAX = 4000;
     private static final int SCANNED_MAX = 30;
 
-    private final Truth truth;
+    private final Oracle oracle;
     private final RandomGenerator random;
     private long messagesRead;
 
-    Readers(Truth truth, RandomGenerator random) {
-        this.truth = truth;
+    Readers(Oracle oracle, RandomGenerator random) {
+        this.oracle = oracle;
         this.random = random;
     }
 
@@ -29,16 +32,16 @@ final class Readers {
         return messagesRead;
     }
 
-    void readSomething(GroupView view) {
+    void readRandomly(GroupView view) {
         switch (random.nextInt(5)) {
             case 0, 1 -> readQueue(view);
             case 2 -> readByPosition(view);
-            case 3 -> lookAtWhatWaits(view);
+            case 3 -> checkPendingIsInvisible(view);
             default -> readByKey(view);
         }
     }
 
-    /** Pulls, mostly at the end of a queue, where what is not committed would be seen. */
+    /** Pulls from near the end of a random queue, where uncommitted messages would appear. */
     private void readQueue(GroupView view) {
         List<TopicSettings> topics = new ArrayList<>(view.topics());
         if (topics.isEmpty()) {
@@ -49,19 +52,19 @@ final class Readers {
         QueueIndex queue = view.queue(topic, random.nextInt(topic.readQueues()));
         long next = queue.nextOffset();
         long from = Math.max(0, next - random.nextInt(10));
-        AtomicLong expected = new AtomicLong(behindHole(queue, Math.max(from, queue.minOffset())));
+        AtomicLong expected = new AtomicLong(skipGap(queue, Math.max(from, queue.minOffset())));
         QueueIndex.QueueRead read =
                 queue.read(
                         from,
                         new QueueIndex.Limits(MESSAGES_MAX, BYTES_MAX, SCANNED_MAX),
                         tags -> true,
                         (offset, message) -> {
-                            truth.checkRead(offset, message);
+                            oracle.checkRead(offset, message);
                             messagesRead++;
-                            return expected.getAndSet(behindHole(queue, offset + 1)) == offset;
+                            return expected.getAndSet(skipGap(queue, offset + 1)) == offset;
                         });
         Violation.unless(
-                behindHole(queue, read.nextOffset()) == expected.get(),
+                skipGap(queue, read.nextOffset()) == expected.get(),
                 Rule.READ_IS_COMMITTED,
                 "a reader of %s from %s was sent to %s and has seen up to %s",
                 topic.name(),
@@ -70,30 +73,30 @@ final class Readers {
                 expected.get());
     }
 
-    /** Where the next message is, or will be. */
-    private static long behindHole(QueueIndex queue, long offset) {
-        QueueIndex.Hole hole = queue.holeFrom(offset);
-        return hole == null || offset < hole.start() ? offset : hole.end();
+    /** Returns the given offset, or the end of the offset gap that contains it. */
+    private static long skipGap(QueueIndex queue, long offset) {
+        QueueIndex.Hole gap = queue.holeFrom(offset);
+        return gap == null || offset < gap.start() ? offset : gap.end();
     }
 
     private void readByPosition(GroupView view) {
-        List<TrueMessage> messages = truth.messages();
+        List<CommittedMessage> messages = oracle.messages();
         if (messages.isEmpty()) {
             return;
         }
-        TrueMessage wanted = messages.get(random.nextInt(messages.size()));
+        CommittedMessage target = messages.get(random.nextInt(messages.size()));
         view.finder()
                 .at(
-                        wanted.position(),
+                        target.position(),
                         (offset, message) -> {
-                            TrueMessage found = truth.checkRead(offset, message);
-                            return check(found.number() == wanted.number(), "position", wanted);
+                            CommittedMessage found = oracle.checkRead(offset, message);
+                            return check(found.number() == target.number(), "position", target);
                         });
     }
 
-    /** What waits is no message yet, for nobody. */
-    private void lookAtWhatWaits(GroupView view) {
-        for (TrueWaiting.Waiting each : truth.waiting().all()) {
+    /** Checks that no pending scheduled or half message can be read by its position. */
+    private void checkPendingIsInvisible(GroupView view) {
+        for (PendingMessageModel.PendingMessage each : oracle.pending().all()) {
             boolean isFound = view.finder().at(each.position(), (offset, message) -> true);
             Violation.unless(
                     !isFound, Rule.WAITS_UNSEEN, "message %s is seen and waits", each.number());
@@ -101,29 +104,29 @@ final class Readers {
     }
 
     private void readByKey(GroupView view) {
-        List<TrueMessage> messages = truth.messages();
+        List<CommittedMessage> messages = oracle.messages();
         if (messages.isEmpty()) {
             return;
         }
-        TrueMessage wanted = messages.get(random.nextInt(messages.size()));
-        long key = Workload.keyOf(wanted.view().topic(), wanted.number());
+        CommittedMessage target = messages.get(random.nextInt(messages.size()));
+        long key = Workload.keyOf(target.view().topic(), target.number());
         view.finder()
                 .byKey(
                         key,
                         0,
                         Long.MAX_VALUE,
                         position -> {
-                            TrueMessage found = truth.at(position);
+                            CommittedMessage found = oracle.at(position);
                             return check(
-                                    found != null && found.number() == wanted.number(),
+                                    found != null && found.number() == target.number(),
                                     "key",
-                                    wanted);
+                                    target);
                         });
     }
 
-    private boolean check(boolean isRight, String by, TrueMessage wanted) {
+    private boolean check(boolean isRight, String by, CommittedMessage target) {
         Violation.unless(
-                isRight, Rule.READ_IS_COMMITTED, "message %s not by its %s", wanted.number(), by);
+                isRight, Rule.READ_IS_COMMITTED, "message %s not by its %s", target.number(), by);
         messagesRead++;
         return true;
     }

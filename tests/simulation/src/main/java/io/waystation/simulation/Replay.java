@@ -22,20 +22,20 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What a group is like that has read a committed log from its start, and done nothing else. */
+/** Replays a committed log into an empty group to compute the expected state. */
 final class Replay implements ReplicationStrategy {
-    private static final long LONG_ENOUGH_NS = 1_000_000_000;
+    private static final long REPLAY_TIME_NS = 1_000_000_000;
 
     @Override
     public String name() {
         return "replay";
     }
 
-    static StateOfGroup of(CommittedLog committed, Collection<Long> queues) {
+    static ObservedGroupState of(CommittedLog committed, Collection<Long> queues) {
         EventLoop loop = new EventLoop();
         SimulatedStores stores =
                 new SimulatedStores(DiskBehaviour.IMMEDIATE, (index, record) -> {});
-        GroupStore store = stores.open(Life.GROUP, Path.of("replay"));
+        GroupStore store = stores.open(Incarnation.GROUP, Path.of("replay"));
         List<LogFrame> frames = new ArrayList<>();
         for (long index = 1; index <= committed.lastIndex(); index++) {
             frames.add(committed.frame(index));
@@ -43,10 +43,10 @@ final class Replay implements ReplicationStrategy {
         store.log().append(frames, () -> {});
         SimulatedEnvironment environment =
                 new SimulatedEnvironment(loop, new SimulatedClock(loop), new SplittableRandom(0));
-        Life life = new Life(environment, store, Life.Told.NOTHING);
-        life.attach(new Replay());
-        loop.runUntil(LONG_ENOUGH_NS);
-        return StateOfGroup.of(life, queues);
+        Incarnation incarnation = new Incarnation(environment, store, Incarnation.Listener.NONE);
+        incarnation.attach(new Replay());
+        loop.runUntil(REPLAY_TIME_NS);
+        return ObservedGroupState.of(incarnation, queues);
     }
 
     @Override
@@ -70,7 +70,7 @@ final class Replay implements ReplicationStrategy {
 
             @Override
             public void close() {
-                // Nothing is under way.
+                // A replay holds no resources.
             }
         };
     }

@@ -7,7 +7,10 @@ import io.waystation.simulation.env.EventLoop;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Copies disks and later puts the copies back, while the other nodes run or are down too. */
+/**
+ * Copies disks and later rolls them back to those copies, while the other nodes are running or also
+ * down.
+ */
 final class Rollbacks {
     private static final long MS = 1_000_000;
 
@@ -15,7 +18,7 @@ final class Rollbacks {
     private final RandomGenerator random;
     private final SimulatedController controller;
     private final List<ClusterNode> nodes;
-    private final Misfortune.Repairs repairs;
+    private final ClusterFaultInjector.NodeControl nodeControl;
     private int count;
 
     Rollbacks(
@@ -23,19 +26,19 @@ final class Rollbacks {
             RandomGenerator random,
             SimulatedController controller,
             List<ClusterNode> nodes,
-            Misfortune.Repairs repairs) {
+            ClusterFaultInjector.NodeControl nodeControl) {
         this.loop = loop;
         this.random = random;
         this.controller = controller;
         this.nodes = nodes;
-        this.repairs = repairs;
+        this.nodeControl = nodeControl;
     }
 
     int count() {
         return count;
     }
 
-    void strike() {
+    void injectFault() {
         ClusterNode node = nodes.get(random.nextInt(nodes.size()));
         if (!node.hasDiskCopy()) {
             node.copyDisk();
@@ -44,20 +47,26 @@ final class Rollbacks {
         }
     }
 
-    /** The node with the old disk returns first; the others within the recovery wait. */
+    /**
+     * Crashes the given nodes and rolls one disk back. The node with the old disk restarts first,
+     * and the others follow before the recovery timeout.
+     */
     private void rollBack(ClusterNode node, List<ClusterNode> crashing) {
-        crashing.forEach(each -> repairs.crash(each, random.nextBoolean()));
+        crashing.forEach(each -> nodeControl.crash(each, random.nextBoolean()));
         node.rollBackDisk();
         count++;
         for (ClusterNode each : crashing) {
             long downMs = each == node ? random.nextInt(300) : 300 + random.nextInt(3000);
-            loop.after(1 + downMs * MS, () -> repairs.start(each));
+            loop.after(1 + downMs * MS, () -> nodeControl.start(each));
         }
     }
 
-    /** No strategy survives the loss of the last copy. */
+    /**
+     * Returns whether another in-sync replica has an intact disk. No strategy survives the loss of
+     * the last copy.
+     */
     private boolean hasCompletePeer(ClusterNode node) {
-        GroupRecord group = controller.state().group(Life.GROUP);
+        GroupRecord group = controller.state().group(Incarnation.GROUP);
         return group != null
                 && nodes.stream()
                         .anyMatch(

@@ -9,12 +9,12 @@ import io.waystation.wire.message.StoredMessage;
 
 import java.util.List;
 
-/** A send that knows what it must find in the committed log when it is acknowledged. */
+/** A send command that can check its messages against the committed log when it is acknowledged. */
 final class SendProbe extends SendCommand {
-    private final Truth truth;
-    private final Completion promise;
+    private final Oracle oracle;
+    private final Completion reply;
     private final long firstNumber;
-    private boolean waits;
+    private boolean mayBePending;
 
     /** Checks a send that is acknowledged. */
     @FunctionalInterface
@@ -23,58 +23,65 @@ final class SendProbe extends SendCommand {
     }
 
     /**
-     * @param firstNumber of its messages, which are numbered one by one
+     * Creates the command.
+     *
+     * @param firstNumber the number of the first message; the others are numbered consecutively
      */
     SendProbe(
-            Truth truth,
+            Oracle oracle,
             Check check,
-            Promises promises,
+            ReplyTracker replies,
             String topic,
             int queueId,
             List<MessageDraft> messages,
             long firstNumber) {
         super(topic, queueId, 4, messages);
-        this.truth = truth;
+        this.oracle = oracle;
         this.firstNumber = firstNumber;
-        this.promise =
-                promises.expect(
+        this.reply =
+                replies.expect(
                         "send " + firstNumber + " to " + topic,
                         () -> check.acknowledged(this),
                         this::checkRefused);
     }
 
-    /** Its messages may have to wait before they are seen. */
-    SendProbe waiting() {
-        waits = true;
+    /** Marks the messages as scheduled or half messages, which may not be visible at once. */
+    SendProbe markPending() {
+        mayBePending = true;
         return this;
     }
 
-    boolean isWaiting() {
-        return waits;
+    boolean isPending() {
+        return mayBePending;
     }
 
     @Override
     public void committed() {
-        promise.committed();
+        reply.committed();
     }
 
     @Override
     public void refused(Refusal refusal) {
-        promise.refused(refusal);
+        reply.refused(refusal);
     }
 
     long firstNumber() {
         return firstNumber;
     }
 
-    /** All of it stands in the committed log, as it was acknowledged. */
+    /**
+     * Checks that every message is in the committed log with its acknowledged position, offset and
+     * store time.
+     */
     void checkCommitted() {
         List<MessageDraft> messages = messages();
         for (int i = 0; i < messages.size(); i++) {
             MessageDraft draft = messages.get(i);
             long number = firstNumber + i;
-            TrueMessage found = truth.at(draft.position());
-            if (found == null && waits && truth.waiting().hasWaited(draft.position(), number)) {
+            CommittedMessage found = oracle.at(draft.position());
+            if (found == null
+                    && mayBePending
+                    && oracle.pending().wasPending(draft.position(), number)) {
                 continue;
             }
             if (found == null) {
@@ -100,7 +107,7 @@ final class SendProbe extends SendCommand {
     private void checkRefused(Refusal refusal) {
         if (refusal.reason() != Refusal.Reason.IN_DOUBT) {
             for (int i = 0; i < messages().size(); i++) {
-                truth.refuse(firstNumber + i);
+                oracle.refuse(firstNumber + i);
             }
         }
     }

@@ -17,74 +17,79 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * One run of a group through several lives, decided by its seed alone. Crashes and stops come at
- * any time; the group is looked at when it has come to rest, and once more after a last crash.
+ * A deterministic, seeded simulation of one group through several restarts. Crashes and stops occur
+ * at random times. The state is checked whenever the group is quiescent, and again after a final
+ * crash.
  */
 public final class Simulation {
-    private static final Path FOLDER = Path.of("group-a");
+    private static final Path DIRECTORY = Path.of("group-a");
     private static final long MS = 1_000_000;
     private static final long STEP_NS = 10 * MS;
-    private static final long REST_MAX_NS = 20_000 * MS;
+    private static final long QUIESCENCE_TIMEOUT_NS = 20_000 * MS;
     private static final long LATE_MS_MAX = 1_000;
     private static final int PAUSE_MAX_NS = 1_500_000;
-    private static final int COMMANDS_PER_LIFE_MAX = 400;
+    private static final int COMMANDS_PER_INCARNATION_MAX = 400;
 
     private final Faults faults;
     private final EventLoop loop = new EventLoop();
     private final SimulatedClock clock = new SimulatedClock(loop);
     private final RandomGenerator random;
     private final SplittableRandom seeds;
-    private final Truth truth = new Truth();
-    private final Promises promises = new Promises();
+    private final Oracle oracle = new Oracle();
+    private final ReplyTracker replies = new ReplyTracker();
     private final Readers readers;
     private final Workload workload;
-    private final PopLedger ledger = new PopLedger(truth, clock);
+    private final PopLedger ledger = new PopLedger(oracle, clock);
     private final PopConsumers pops;
     private final SimulatedStores stores;
-    private final Colleague colleague;
-    private Life life;
+    private final SimulatedOtherMaster otherMaster;
+    private Incarnation incarnation;
     private DelayedStrategy strategy;
-    private DelayedStrategy.Chances chances = DelayedStrategy.Chances.ROUGH;
-    private int livesLived;
+    private DelayedStrategy.Chances faultRates = DelayedStrategy.Chances.ROUGH;
+    private int incarnationCount;
 
-    /** What a run has come by: to see that it was worth running. */
+    /** The statistics of a run, which show whether it exercised the intended paths. */
     public record Report(
-            int lives,
+            int incarnations,
             int acknowledged,
             long committedMessages,
             long messagesRead,
             int popsSettled,
-            List<Integer> deliveredCommittedGivenUp,
+            List<Integer> deliveredCommittedDiscarded,
             Map<Refusal.Reason, Integer> refusals) {}
 
     /**
-     * @param faults what is broken on purpose, to see whether it is found
+     * Creates a simulation.
+     *
+     * @param faults the deliberate bugs that the checkers should detect
      */
     public Simulation(long seed, Faults faults) {
         this.faults = faults;
         seeds = new SplittableRandom(seed);
         random = seeds.split();
-        readers = new Readers(truth, seeds.split());
-        workload = new Workload(truth, promises, clock, seeds.split());
-        pops = new PopConsumers(truth, promises, ledger, seeds.split());
-        colleague = new Colleague(truth, seeds.split());
+        readers = new Readers(oracle, seeds.split());
+        workload = new Workload(oracle, replies, clock, seeds.split());
+        pops = new PopConsumers(oracle, replies, ledger, seeds.split());
+        otherMaster = new SimulatedOtherMaster(oracle, seeds.split());
         stores =
                 new SimulatedStores(
                         new SeededDiskBehaviour(loop, seeds.split()),
-                        faults.checksApplied() ? truth::checkApplied : (index, record) -> {});
+                        faults.checksApplied() ? oracle::checkApplied : (index, record) -> {});
         strategy = newStrategy();
-        life = newLife();
+        incarnation = newIncarnation();
     }
 
     /**
-     * @throws Violation when a checker finds something
+     * Runs the simulation and returns its statistics.
+     *
+     * @throws Violation if a checker detects a broken invariant
      */
     public Report run() {
-        int lives = 2 + random.nextInt(4);
-        for (int left = lives; left > 0; left--) {
-            live(random.nextInt(COMMANDS_PER_LIFE_MAX));
+        int restarts = 2 + random.nextInt(4);
+        for (int left = restarts; left > 0; left--) {
+            runWorkload(random.nextInt(COMMANDS_PER_INCARNATION_MAX));
             if (random.nextInt(3) == 0) {
-                rest();
+                quiesceAndCheck();
             }
             if (random.nextInt(3) == 0) {
                 stopAndStart();
@@ -92,24 +97,24 @@ public final class Simulation {
                 crashAndStart();
             }
         }
-        live(random.nextInt(COMMANDS_PER_LIFE_MAX));
-        rest();
-        chances = DelayedStrategy.Chances.CALM;
+        runWorkload(random.nextInt(COMMANDS_PER_INCARNATION_MAX));
+        quiesceAndCheck();
+        faultRates = DelayedStrategy.Chances.CALM;
         crashAndStart();
-        rest();
-        pops.drain(life, loop, Workload.TOPICS);
-        rest();
+        quiesceAndCheck();
+        pops.drain(incarnation, loop, Workload.TOPICS);
+        quiesceAndCheck();
         return new Report(
-                livesLived,
-                promises.acknowledged(),
-                truth.messages().size(),
+                incarnationCount,
+                replies.acknowledged(),
+                oracle.messages().size(),
                 readers.messagesRead(),
                 ledger.timesSettled(),
-                truth.waiting().counts(),
-                promises.refusals());
+                oracle.pending().counts(),
+                replies.refusals());
     }
 
-    private void live(int commands) {
+    private void runWorkload(int commands) {
         int burst = 0;
         for (int left = commands; left > 0; left--) {
             burst = burst > 0 ? burst - 1 : random.nextInt(10) == 0 ? random.nextInt(40) : 0;
@@ -117,95 +122,102 @@ public final class Simulation {
                 loop.runUntil(loop.nowNs() + random.nextInt(PAUSE_MAX_NS));
             }
             if (random.nextInt(3) == 0) {
-                pops.giveCommand(life, workload.topic());
+                pops.submitCommand(incarnation, workload.topic());
             } else {
-                workload.giveCommand(life.engine(), SendProbe::checkCommitted);
+                workload.submitCommand(incarnation.engine(), SendProbe::checkCommitted);
             }
-            readers.readSomething(life.engine().view());
+            readers.readRandomly(incarnation.engine().view());
             if (random.nextInt(50) == 0) {
                 clock.jump(random.nextInt(10_000) - 5_000);
             }
             if (random.nextInt(200) == 0) {
-                life.detach();
-                life.attach(faults.around(strategy, life.store()));
+                incarnation.detach();
+                incarnation.attach(faults.around(strategy, incarnation.store()));
             }
         }
     }
 
-    /** Waits until nothing is under way, and compares with a replay. */
-    private void rest() {
-        long limit = loop.nowNs() + REST_MAX_NS;
+    /**
+     * Waits until nothing is in flight, then compares the group's state with a replay of the log.
+     */
+    private void quiesceAndCheck() {
+        long limit = loop.nowNs() + QUIESCENCE_TIMEOUT_NS;
         do {
             loop.runUntil(loop.nowNs() + STEP_NS);
             if (loop.nowNs() > limit) {
-                promises.checkAllKept();
+                replies.checkAllReplied();
                 throw new Violation(Rule.GROUP_LIVES, "the group does not come to rest");
             }
-        } while (!isAtRest());
-        StateOfGroup replayed = Replay.of(truth.log(), truth.queues().keySet());
-        StateOfGroup.of(life, truth.queues().keySet()).checkSameAs(replayed);
-        truth.checkQueues(life.store());
+        } while (!isQuiescent());
+        ObservedGroupState replayed = Replay.of(oracle.log(), oracle.queues().keySet());
+        ObservedGroupState.of(incarnation, oracle.queues().keySet()).checkSameAs(replayed);
+        oracle.checkQueues(incarnation.store());
     }
 
-    private boolean isAtRest() {
-        return promises.isEmpty()
-                && life.engine().isMaster()
-                && !truth.waiting().isOverdue(clock.wallMs() - LATE_MS_MAX)
-                && life.store().appliedIndex() == truth.log().lastIndex()
-                && life.store().log().bounds().lastIndex() == truth.log().lastIndex();
+    private boolean isQuiescent() {
+        return replies.isEmpty()
+                && incarnation.engine().isMaster()
+                && !oracle.pending().isOverdue(clock.wallMs() - LATE_MS_MAX)
+                && incarnation.store().appliedIndex() == oracle.log().lastIndex()
+                && incarnation.store().log().bounds().lastIndex() == oracle.log().lastIndex();
     }
 
     private void crashAndStart() {
-        life.crash();
+        incarnation.crash();
         strategy.crash();
-        promises.crash();
+        replies.crash();
         pops.crash();
-        stores.crash(FOLDER, random);
+        stores.crash(DIRECTORY, random);
         strategy = newStrategy();
-        life = newLife();
+        incarnation = newIncarnation();
     }
 
     private void stopAndStart() {
-        life.stop();
-        long limit = loop.nowNs() + REST_MAX_NS;
-        while (!life.isStopped()) {
+        incarnation.stop();
+        long limit = loop.nowNs() + QUIESCENCE_TIMEOUT_NS;
+        while (!incarnation.isStopped()) {
             loop.runUntil(loop.nowNs() + STEP_NS);
             Violation.unless(loop.nowNs() < limit, Rule.GROUP_LIVES, "the group does not stop");
         }
-        life.close();
-        promises.checkAllKept();
+        incarnation.close();
+        replies.checkAllReplied();
         strategy.crash();
         strategy = newStrategy();
-        life = newLife();
+        incarnation = newIncarnation();
     }
 
     private DelayedStrategy newStrategy() {
         return new DelayedStrategy(
-                loop, seeds.split(), truth.log(), colleague, chances, ledger::unlogged);
+                loop,
+                seeds.split(),
+                oracle.log(),
+                otherMaster,
+                faultRates,
+                ledger::discardUnlogged);
     }
 
-    private Life newLife() {
-        livesLived++;
+    private Incarnation newIncarnation() {
+        incarnationCount++;
         SimulatedEnvironment environment = new SimulatedEnvironment(loop, clock, seeds.split());
-        Life born =
-                new Life(
+        Incarnation started =
+                new Incarnation(
                         environment,
-                        faults.around(stores.open(Life.GROUP, FOLDER)),
-                        faults.around(new ForPops()));
-        born.attach(faults.around(strategy, born.store()));
-        return born;
+                        faults.around(stores.open(Incarnation.GROUP, DIRECTORY)),
+                        faults.around(new PopListener()));
+        started.attach(faults.around(strategy, started.store()));
+        return started;
     }
 
-    /** What consumers by POP are told of the group. */
-    private final class ForPops implements Life.Told {
+    /** Forwards group events to the POP consumers and their ledger. */
+    private final class PopListener implements Incarnation.Listener {
         @Override
-        public void master() {
-            ledger.mastership();
+        public void onMaster() {
+            ledger.onNewMaster();
         }
 
         @Override
-        public void expired(Life of, PopExpired expired) {
-            pops.expired(of, expired);
+        public void onPopExpired(Incarnation source, PopExpired expired) {
+            pops.expired(source, expired);
         }
     }
 }

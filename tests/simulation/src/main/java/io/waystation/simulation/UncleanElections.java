@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Disasters that leave replicas that lack something, and operators who go on with one of these,
- * after they have looked what that would cost.
+ * Simulates outages that leave only out-of-sync replicas, and operators who elect one of those
+ * replicas after viewing the loss estimate.
  */
 final class UncleanElections {
     private static final long MS = 1_000_000;
@@ -22,53 +22,64 @@ final class UncleanElections {
     private final EventLoop loop;
     private final RandomGenerator random;
     private final List<ClusterNode> nodes;
-    private final Misfortune.Repairs repairs;
+    private final ClusterFaultInjector.NodeControl nodeControl;
     private final LossCheck losses;
 
     UncleanElections(
             EventLoop loop,
             RandomGenerator random,
             List<ClusterNode> nodes,
-            Misfortune.Repairs repairs,
+            ClusterFaultInjector.NodeControl nodeControl,
             LossCheck losses) {
         this.loop = loop;
         this.random = random;
         this.nodes = nodes;
-        this.repairs = repairs;
+        this.nodeControl = nodeControl;
         this.losses = losses;
     }
 
-    /** Some time later one replica misses something, and is alone when it is back. */
-    void strikeLater() {
-        ClusterNode late = nodes.get(random.nextInt(nodes.size()));
-        loop.after(random.nextInt(800) * MS, () -> strike(late));
+    /**
+     * Schedules an outage in which one replica misses writes and then restarts while all the others
+     * are down.
+     */
+    void scheduleOutage() {
+        ClusterNode lagging = nodes.get(random.nextInt(nodes.size()));
+        loop.after(random.nextInt(800) * MS, () -> startOutage(lagging));
     }
 
-    private void strike(ClusterNode late) {
-        repairs.crash(late, false);
+    private void startOutage(ClusterNode lagging) {
+        nodeControl.crash(lagging, false);
         loop.after(
                 (300 + random.nextInt(900)) * MS,
                 () -> {
                     for (ClusterNode other : nodes) {
-                        if (other != late) {
-                            repairs.crash(other, random.nextBoolean());
+                        if (other != lagging) {
+                            nodeControl.crash(other, random.nextBoolean());
                             loop.after(
-                                    (2000 + random.nextInt(3000)) * MS, () -> repairs.start(other));
+                                    (2000 + random.nextInt(3000)) * MS,
+                                    () -> nodeControl.start(other));
                         }
                     }
-                    repairs.start(late);
+                    nodeControl.start(lagging);
                 });
     }
 
-    /** An operator at a node looks whether the group needs one. */
-    void look(ClusterNode at) {
-        if (at.isUp()) {
-            var unused = at.admin().wideView().whenComplete((view, failure) -> consider(at, view));
+    /**
+     * Simulates an operator who checks on the given node whether an unclean election is needed, and
+     * forces one if so.
+     */
+    void electIfNeeded(ClusterNode operatorNode) {
+        if (operatorNode.isUp()) {
+            var unused =
+                    operatorNode
+                            .admin()
+                            .wideView()
+                            .whenComplete((view, failure) -> consider(operatorNode, view));
         }
     }
 
-    private void consider(ClusterNode at, @Nullable ControllerView view) {
-        GroupRecord group = view == null ? null : view.state().group(Life.GROUP);
+    private void consider(ClusterNode operatorNode, @Nullable ControllerView view) {
+        GroupRecord group = view == null ? null : view.state().group(Incarnation.GROUP);
         if (view == null
                 || group == null
                 || view.replicas().stream().anyMatch(replica -> group.hasAll(replica.node()))) {
@@ -76,22 +87,32 @@ final class UncleanElections {
         }
         view.replicas().stream()
                 .max(Comparator.comparing(ReplicaView::end))
-                .ifPresent(candidate -> elect(at, view, group, candidate));
+                .ifPresent(candidate -> elect(operatorNode, view, group, candidate));
     }
 
     private void elect(
-            ClusterNode at, ControllerView view, GroupRecord group, ReplicaView candidate) {
+            ClusterNode operatorNode,
+            ControllerView view,
+            GroupRecord group,
+            ReplicaView candidate) {
         nodes.stream()
-                .filter(node -> node.id().equals(candidate.node()) && node.isUp() && at.isUp())
+                .filter(
+                        node ->
+                                node.id().equals(candidate.node())
+                                        && node.isUp()
+                                        && operatorNode.isUp())
                 .forEach(
                         node -> {
                             long committed = node.store().status().appliedPosition();
-                            losses.told(
+                            losses.recordEstimate(
                                     group.version(),
                                     node.id(),
                                     Loss.of(group, view.lastWords(), candidate, committed));
                             var unused =
-                                    at.admin().electUnclean(Life.GROUP, group.version(), node.id());
+                                    operatorNode
+                                            .admin()
+                                            .electUnclean(
+                                                    Incarnation.GROUP, group.version(), node.id());
                         });
     }
 }

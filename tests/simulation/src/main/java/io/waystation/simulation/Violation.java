@@ -1,68 +1,76 @@
 package io.waystation.simulation;
 
-/** A checker has found something that must never be. */
+/** Thrown when a checker detects a broken invariant. */
 public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** What was broken. */
+    /** The invariants that the simulations check. */
     public enum Rule {
-        /** What a reader sees is committed, and as it was committed. */
+        /** Readers see only committed messages, exactly as they were committed. */
         READ_IS_COMMITTED,
-        /** Only what is committed is applied. */
+        /** Only committed frames are applied. */
         APPLIED_IS_COMMITTED,
-        /** State and messages are those that the committed log gives when it is read anew. */
+        /** The state and the messages equal the result of replaying the committed log. */
         STATE_IS_REPLAY,
-        /** A queue's offsets have no gaps, and each belongs to one message for ever. */
+        /** A queue's offsets have no gaps, and an offset is never reused for another message. */
         OFFSETS_ARE_DENSE,
-        /** What is acknowledged is committed and can be read. */
+        /** An acknowledged command is committed, and its result can be read. */
         ACKNOWLEDGED_IS_COMMITTED,
-        /** What is refused for good is not stored, and nothing is stored twice. */
+        /** A definitively refused message is never stored, and no message is stored twice. */
         REFUSED_IS_NOT_STORED,
-        /** A message that waits is unseen until it is due, or committed, and is ended once. */
+        /**
+         * A scheduled or half message is invisible until it is due or its transaction commits, and
+         * it ends exactly once.
+         */
         WAITS_UNSEEN,
         /** Each command gets one reply. */
         ONE_REPLY,
-        /** By POP, a message is one consumer's of a group at a time. */
+        /** With POP, only one consumer of a group holds a message at a time. */
         POP_GIVES_TO_ONE,
-        /** By POP, a receipt is honoured once, and what is settled comes no more. */
+        /**
+         * With POP, a receipt is accepted only once, and an acknowledged message is not
+         * redelivered.
+         */
         POP_SETTLES_ONCE,
-        /** By POP, each message comes again until it is settled. */
+        /** With POP, each message is redelivered until it is acknowledged. */
         POP_LOSES_NOTHING,
-        /** Store times never go back. */
+        /** Store times never decrease. */
         TIME_GOES_ON,
-        /** What is committed stays so, on every replica and under every later master. */
+        /** A committed frame never changes, on any replica or under any later master. */
         COMMITTED_NEVER_CHANGES,
         /** Every replica that could be elected has every committed entry. */
         ELECTABLE_HAS_ALL,
-        /** What is acknowledged has as many durable copies as the group's options say. */
+        /** An acknowledged message has as many durable copies as the group's options require. */
         ENOUGH_COPIES,
 
         /** An acknowledged message is durable in as many zones as {@code minZones} requires. */
         ENOUGH_ZONES,
-        /** Nothing commits but by the master, and a term has one. */
+        /** Only the master commits new frames, and each term has at most one master. */
         ONE_MASTER_PER_TERM,
-        /** While a master may act alone, no other is elected. */
+        /** No other master is elected while a master holds its lease. */
         LEASE_IS_EXCLUSIVE,
-        /** What a replica cuts off was never committed. */
+        /** A replica never truncates committed frames. */
         CUT_IS_UNCOMMITTED,
         /**
-         * What is acknowledged before its commit is durable, and in quarantine if it is cut off.
+         * A message acknowledged before its commit is durable, and is quarantined if it is
+         * truncated.
          */
         ACKNOWLEDGED_IS_KEPT,
-        /** An unclean election costs no more messages than its operator was told before. */
+        /** An unclean election loses no more messages than the estimate shown to the operator. */
         LOSS_IS_TOLD,
         /**
-         * A change of the configuration is carried out once, or not where its operator is told so.
+         * A configuration change is applied at most once, and the operator's response matches the
+         * outcome.
          */
         OPERATORS_ARE_TOLD,
-        /** The group does not fail, and comes to rest when it is left alone. */
+        /** The group does not fail, and becomes quiescent once commands and faults stop. */
         GROUP_LIVES
     }
 
     private final Rule rule;
 
-    Violation(Rule rule, String what) {
-        super(rule + ": " + what);
+    Violation(Rule rule, String detail) {
+        super(rule + ": " + detail);
         this.rule = rule;
     }
 

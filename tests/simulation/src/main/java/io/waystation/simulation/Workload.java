@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Gives commands by chance, a few kinds more often than others. */
+/** Submits random commands, with a fixed weight for each kind. */
 final class Workload {
     static final int TOPICS = 5;
     private static final int GROUPS = 3;
@@ -24,28 +24,31 @@ final class Workload {
     private static final int BODY_MAX = 300;
     private static final ByteBuffer NO_PROPERTIES = ByteBuffer.allocate(0);
 
-    private final Truth truth;
-    private final Promises promises;
+    private final Oracle oracle;
+    private final ReplyTracker replies;
     private final ConsumerState consumers;
-    private final WaitingWorkload waiting;
+    private final PendingMessageWorkload pendingWorkload;
     private final RandomGenerator random;
     private long lastNumber;
 
-    Workload(Truth truth, Promises promises, NodeClock clock, RandomGenerator random) {
-        this.truth = truth;
-        this.promises = promises;
-        this.consumers = new ConsumerState(promises);
+    Workload(Oracle oracle, ReplyTracker replies, NodeClock clock, RandomGenerator random) {
+        this.oracle = oracle;
+        this.replies = replies;
+        this.consumers = new ConsumerState(replies);
         this.random = random;
-        this.waiting = new WaitingWorkload(truth, promises, clock, this, random);
+        this.pendingWorkload = new PendingMessageWorkload(oracle, replies, clock, this, random);
     }
 
-    /** Every second message carries one key. */
+    /** Returns the key hash of a message. Only even-numbered messages have a key. */
     static long keyOf(String topic, long number) {
         return KeyHash.of(topic, "k" + number);
     }
 
-    /** Sends, and what goes with them: all that is said once, and holds whoever is master. */
-    void giveSimpleCommand(GroupEngine engine, SendProbe.Check check) {
+    /**
+     * Submits a send or an offset update. The checks of these commands are valid under any master,
+     * including one from an unclean election.
+     */
+    void submitSimpleCommand(GroupEngine engine, SendProbe.Check check) {
         if (random.nextInt(5) == 0) {
             updateOffsets(engine);
         } else {
@@ -54,21 +57,23 @@ final class Workload {
     }
 
     /**
-     * @param check of a send that is acknowledged
+     * Submits a random command of any kind.
+     *
+     * @param check the check to run on an acknowledged send
      */
-    void giveCommand(GroupEngine engine, SendProbe.Check check) {
-        int chance = random.nextInt(100);
-        if (chance < 45) {
+    void submitCommand(GroupEngine engine, SendProbe.Check check) {
+        int roll = random.nextInt(100);
+        if (roll < 45) {
             send(engine, check);
-        } else if (chance < 60) {
-            waiting.giveCommand(engine, check);
-        } else if (chance < 75) {
+        } else if (roll < 60) {
+            pendingWorkload.submitCommand(engine, check);
+        } else if (roll < 75) {
             updateOffsets(engine);
-        } else if (chance < 83) {
+        } else if (roll < 83) {
             lock(engine);
-        } else if (chance < 90) {
+        } else if (roll < 90) {
             changeTopic(engine);
-        } else if (chance < 97) {
+        } else if (roll < 97) {
             changeGroup(engine);
         } else {
             trim(engine);
@@ -83,10 +88,10 @@ final class Workload {
             messages.add(draft(topic, ++lastNumber));
         }
         int queue = random.nextInt(3) == 0 ? SendCommand.ANY_QUEUE : random.nextInt(4);
-        engine.send(new SendProbe(truth, check, promises, topic, queue, messages, first));
+        engine.send(new SendProbe(oracle, check, replies, topic, queue, messages, first));
     }
 
-    /** The number of the next message. */
+    /** Allocates the next message number. */
     long newNumber() {
         return ++lastNumber;
     }
@@ -132,7 +137,7 @@ final class Workload {
     private void changeTopic(GroupEngine engine) {
         String name = topic();
         if (random.nextInt(5) == 0) {
-            engine.deleteTopic(name, promise("delete topic " + name));
+            engine.deleteTopic(name, expectReply("delete topic " + name));
             return;
         }
         int queues = 1 + random.nextInt(4);
@@ -146,9 +151,9 @@ final class Workload {
     private void changeGroup(GroupEngine engine) {
         String name = group();
         switch (random.nextInt(4)) {
-            case 0 -> engine.putGroup(settings(name), promise("put group " + name));
+            case 0 -> engine.putGroup(settings(name), expectReply("put group " + name));
             case 1 -> consumers.deleteGroup(engine, name, random.nextBoolean());
-            default -> engine.ensureGroup(name, promise("ensure group " + name));
+            default -> engine.ensureGroup(name, expectReply("ensure group " + name));
         }
     }
 
@@ -167,28 +172,28 @@ final class Workload {
     }
 
     private void trim(GroupEngine engine) {
-        List<TrueMessage> messages = truth.messages();
+        List<CommittedMessage> messages = oracle.messages();
         if (!messages.isEmpty()) {
-            TrueMessage first = messages.get(random.nextInt(1 + messages.size() / 4));
-            engine.trim(first.position(), promise("trim to " + first.position()));
+            CommittedMessage first = messages.get(random.nextInt(1 + messages.size() / 4));
+            engine.trim(first.position(), expectReply("trim to " + first.position()));
         }
     }
 
-    private Promises.Promise promise(String what) {
-        return promises.expect(what, () -> {}, refusal -> {});
+    private ReplyTracker.PendingReply expectReply(String description) {
+        return replies.expect(description, () -> {}, refusal -> {});
     }
 
-    private <T> Reply<T> reply(String what) {
-        Promises.Promise promise = promise(what);
+    private <T> Reply<T> reply(String description) {
+        ReplyTracker.PendingReply pending = expectReply(description);
         return new Reply<>() {
             @Override
             public void done(T result) {
-                promise.committed();
+                pending.committed();
             }
 
             @Override
             public void refused(Refusal refusal) {
-                promise.refused(refusal);
+                pending.refused(refusal);
             }
         };
     }

@@ -1,7 +1,7 @@
 /**
- * A seeded simulation of a whole group: the broker's real engine over a simulated store and a
- * strategy that has bad days, in one thread and virtual time, with checkers outside that know
- * nothing of the engine but what it answers.
+ * A deterministic, seeded simulation of a broker group. It runs the real engine on a simulated
+ * store and a fault-injecting strategy, in one thread and in virtual time. The checkers treat the
+ * engine as a black box.
  */
 @NullMarked
 package io.waystation.simulation;

@@ -7,7 +7,7 @@ import io.waystation.spi.route.ZoneNetworks;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** A name server on a port of loopback, for tests of other packages. */
+/** A name server on a loopback port, for tests in other packages. */
 public final class LocalNameServer implements AutoCloseable {
     private final NameServer server =
             NameServer.start(

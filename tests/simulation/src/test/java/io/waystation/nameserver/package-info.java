@@ -1,4 +1,4 @@
-/** Opens name servers for tests of other packages. */
+/** Exposes the package-private name server to tests in other packages. */
 @NullMarked
 package io.waystation.nameserver;
 

@@ -15,7 +15,7 @@ import io.waystation.controller.protocol.Message.Answer;
 import io.waystation.controller.protocol.Message.Told;
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
-import io.waystation.simulation.ClusterSimulation.Powers;
+import io.waystation.simulation.ClusterSimulation.OperatorActions;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.simulation.controller.LeaseRule;
 import io.waystation.spi.GroupName;
@@ -43,27 +43,33 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** Breaks replication and its controller on purpose: the checkers have to find it. */
+/**
+ * Plants bugs in the replication strategy and the controller, and verifies that the checkers detect
+ * them.
+ */
 class ClusterPlantedFaultTest {
-    /** Some faults show in one seed of 200: a change elsewhere must not make them vanish. */
+    /**
+     * Some bugs appear in only one of 200 seeds, so the limit leaves a margin for unrelated changes
+     * to the runs.
+     */
     private static final int SEEDS_MAX = 2_000;
 
     private static final int MIN_IN_SYNC = 2;
     private static final Set<NodeId> VOTERS =
             Set.of(new NodeId("voter-1"), new NodeId("voter-2"), new NodeId("voter-3"));
 
-    /** Layout of a message between replicas. */
+    /** Field offsets in a replication message. */
     private static final int KIND_AT = 1;
 
     private static final int BODY_AT = 18;
     private static final byte PROBE = 2;
-    private static final int CUT_MAX = 5;
+    private static final int EXTRA_TRUNCATED_FRAMES = 5;
 
     @Test
-    void findsAnAcknowledgementByTheMinimumInsteadOfTheWholeSet() {
-        assertFinds(
+    void detectsCommitByMinimumInsteadOfEntireInSyncSet() {
+        assertDetects(
                 Set.of(Rule.ELECTABLE_HAS_ALL),
-                toldOtherwise((decision, context) -> smallest(decision, context.node())));
+                alteringDecisions((decision, context) -> smallest(decision, context.node())));
     }
 
     private static GroupDecision smallest(GroupDecision decision, NodeId node) {
@@ -76,17 +82,17 @@ class ClusterPlantedFaultTest {
     }
 
     @Test
-    void findsASetThatIsUsedBeforeTheControllerConfirmedIt() {
-        assertFinds(
+    void detectsUseOfUnconfirmedInSyncSet() {
+        assertDetects(
                 Set.of(Rule.ELECTABLE_HAS_ALL, Rule.COMMITTED_NEVER_CHANGES),
-                governed((real, context) -> new HastyMastership(real)));
+                proxyingMastership((real, context) -> new UnconfirmedInSyncMastership(real)));
     }
 
-    /** Takes what it asks for as confirmed. */
-    private static final class HastyMastership extends ProxyMastership {
+    /** Treats a requested in-sync set as confirmed without waiting for the controller. */
+    private static final class UnconfirmedInSyncMastership extends ProxyMastership {
         private Consumer<GroupDecision> replica = decision -> {};
 
-        HastyMastership(Mastership real) {
+        UnconfirmedInSyncMastership(Mastership real) {
             super(real);
         }
 
@@ -104,43 +110,46 @@ class ClusterPlantedFaultTest {
     }
 
     @Test
-    void findsALeaseThatIsCountedFromTheAnswer() {
-        assertFinds(
+    void detectsLeaseCountedFromResponse() {
+        assertDetects(
                 Set.of(Rule.LEASE_IS_EXCLUSIVE),
                 new ClusterFaults() {
                     @Override
                     public LeaseRule leases() {
-                        return new LeaseFromAnswer();
+                        return new LeaseFromResponse();
                     }
                 });
     }
 
-    /** Takes a beat for sent when a majority has confirmed it. */
-    private static final class LeaseFromAnswer implements LeaseRule {
+    /**
+     * Starts the lease when a majority has confirmed a heartbeat instead of when the heartbeat was
+     * sent.
+     */
+    private static final class LeaseFromResponse implements LeaseRule {
         private final Map<Long, Set<NodeId>> confirmed = new HashMap<>();
         private MasterLease lease = new MasterLease(LeaseTimes.DEFAULT, VOTERS);
         private Term leaseTerm = Term.NONE;
 
         @Override
-        public void told(NodeId voter, Told told, Moment now) {
-            for (Answer answer : told.answers()) {
+        public void onHeartbeatResponse(NodeId voter, Told response, Moment now) {
+            for (Answer answer : response.answers()) {
                 if (answer.confirmedIn() != null) {
-                    confirmed(answer.confirmedIn(), told.number(), voter, now);
+                    confirmed(answer.confirmedIn(), response.number(), voter, now);
                 }
             }
         }
 
-        private void confirmed(Term term, long beat, NodeId voter, Moment now) {
+        private void confirmed(Term term, long heartbeat, NodeId voter, Moment now) {
             if (!term.equals(leaseTerm)) {
                 lease = new MasterLease(LeaseTimes.DEFAULT, VOTERS);
                 leaseTerm = term;
                 confirmed.clear();
             }
-            Set<NodeId> voters = confirmed.computeIfAbsent(beat, key -> new HashSet<>());
+            Set<NodeId> voters = confirmed.computeIfAbsent(heartbeat, key -> new HashSet<>());
             voters.add(voter);
             if (voters.size() > VOTERS.size() / 2) {
-                lease.send(beat, now, Long.MAX_VALUE);
-                voters.forEach(each -> lease.confirm(beat, each));
+                lease.send(heartbeat, now, Long.MAX_VALUE);
+                voters.forEach(each -> lease.confirm(heartbeat, each));
             }
         }
 
@@ -151,8 +160,8 @@ class ClusterPlantedFaultTest {
     }
 
     @Test
-    void findsAControllerThatTakesAStaleTerm() {
-        assertFinds(
+    void detectsControllerAcceptingStaleTerm() {
+        assertDetects(
                 Set.of(Rule.ELECTABLE_HAS_ALL, Rule.COMMITTED_NEVER_CHANGES),
                 new ClusterFaults() {
                     @Override
@@ -162,15 +171,15 @@ class ClusterPlantedFaultTest {
                         boolean isStale =
                                 real.verdict() == Verdict.NOT_MASTER
                                         || real.verdict() == Verdict.STALE_VERSION;
-                        GroupRecord group = state.group(Life.GROUP);
+                        GroupRecord group = state.group(Incarnation.GROUP);
                         return group != null && isStale && command instanceof AlterInSync alter
-                                ? taken(state, group, alter.inSync())
+                                ? acceptInSync(state, group, alter.inSync())
                                 : real;
                     }
                 });
     }
 
-    private static ControllerState.Outcome taken(
+    private static ControllerState.Outcome acceptInSync(
             ControllerState state, GroupRecord group, Set<NodeId> inSync) {
         Map<GroupName, GroupRecord> groups = new TreeMap<>(state.groups());
         groups.put(
@@ -200,18 +209,18 @@ class ClusterPlantedFaultTest {
     }
 
     @Test
-    void findsAReplicaThatDoesNotObeyTheDocument() {
-        assertFinds(
+    void detectsReplicaIgnoringConfiguration() {
+        assertDetects(
                 Set.of(Rule.ENOUGH_COPIES),
-                toldOtherwise((decision, context) -> withoutOptions(decision)));
+                alteringDecisions((decision, context) -> withoutOptions(decision)));
     }
 
     @Test
-    void findsAMasterThatCountsReplicasInsteadOfZones() {
-        assertFinds(
+    void detectsMasterCountingReplicasInsteadOfZones() {
+        assertDetects(
                 Set.of(Rule.ENOUGH_ZONES),
-                toldOtherwise((decision, context) -> withZonePerNode(decision)),
-                (seed, faults) -> sync(seed, faults).inTwoRooms());
+                alteringDecisions((decision, context) -> withZonePerNode(decision)),
+                (seed, faults) -> sync(seed, faults).inTwoZones());
     }
 
     private static GroupDecision withZonePerNode(GroupDecision decision) {
@@ -230,30 +239,30 @@ class ClusterPlantedFaultTest {
     }
 
     @Test
-    void findsAMasterThatAnswersAsBeforeTheStrategyChanged() {
-        assertFinds(
+    void detectsMasterIgnoringStrategyChange() {
+        assertDetects(
                 Set.of(Rule.ACKNOWLEDGED_IS_COMMITTED),
-                toldOtherwise((decision, context) -> withoutOptions(decision)),
+                alteringDecisions((decision, context) -> withoutOptions(decision)),
                 (seed, faults) ->
                         new ClusterSimulation(
                                 seed,
                                 new AsyncStrategy(),
-                                Powers.CHANGE_STRATEGY,
+                                OperatorActions.CHANGE_STRATEGY,
                                 GroupOptions.DEFAULT,
                                 faults));
     }
 
     @Test
-    void findsAMasterThatUsesOffsetsOfLostMessagesAgain() {
-        assertFinds(
+    void detectsReuseOfLostMessagesOffsets() {
+        assertDetects(
                 Set.of(Rule.OFFSETS_ARE_DENSE),
-                toldOtherwise((decision, context) -> withoutReach(decision)),
+                alteringDecisions((decision, context) -> withoutPositionLimit(decision)),
                 ClusterSimulationTest::unclean);
     }
 
     @Test
-    void findsAControllerThatTakesAChangeOfAnOldRevision() {
-        assertFinds(
+    void detectsControllerAcceptingStaleRevision() {
+        assertDetects(
                 Set.of(Rule.OPERATORS_ARE_TOLD),
                 new ClusterFaults() {
                     @Override
@@ -274,8 +283,8 @@ class ClusterPlantedFaultTest {
     }
 
     @Test
-    void findsATruncationBeyondWhatIsCommitted() {
-        assertFinds(
+    void detectsTruncationOfCommittedFrames() {
+        assertDetects(
                 Set.of(Rule.CUT_IS_UNCOMMITTED),
                 replicas(
                         (real, context) ->
@@ -286,8 +295,9 @@ class ClusterPlantedFaultTest {
                                                 message.get(KIND_AT) == PROBE
                                                         ? message.getLong(BODY_AT)
                                                         : 0;
-                                        if (index > CUT_MAX) {
-                                            message.putLong(BODY_AT, index - CUT_MAX);
+                                        if (index > EXTRA_TRUNCATED_FRAMES) {
+                                            message.putLong(
+                                                    BODY_AT, index - EXTRA_TRUNCATED_FRAMES);
                                         }
                                         super.receive(from, message);
                                     }
@@ -295,8 +305,8 @@ class ClusterPlantedFaultTest {
     }
 
     @Test
-    void findsAJournalThatIsReplayedAsCommitted() {
-        assertFinds(
+    void detectsJournalReplayedAsCommitted() {
+        assertDetects(
                 Set.of(Rule.ONE_MASTER_PER_TERM),
                 replicas(
                         (real, context) ->
@@ -323,7 +333,7 @@ class ClusterPlantedFaultTest {
                 decision.reach());
     }
 
-    private static GroupDecision withoutReach(GroupDecision decision) {
+    private static GroupDecision withoutPositionLimit(GroupDecision decision) {
         return new GroupDecision(
                 decision.group(),
                 decision.version(),
@@ -346,10 +356,10 @@ class ClusterPlantedFaultTest {
                 decision.members());
     }
 
-    /** Replicas hear decisions that the controller did not make. */
-    private static ClusterFaults toldOtherwise(
+    /** Returns a bug that alters the controller's decisions before the replicas receive them. */
+    private static ClusterFaults alteringDecisions(
             BiFunction<GroupDecision, ReplicaContext, GroupDecision> change) {
-        return governed(
+        return proxyingMastership(
                 (real, context) ->
                         new ProxyMastership(real) {
                             @Override
@@ -362,12 +372,12 @@ class ClusterPlantedFaultTest {
                         });
     }
 
-    private static ClusterFaults governed(
+    private static ClusterFaults proxyingMastership(
             BiFunction<Mastership, ReplicaContext, Mastership> proxy) {
         return new ClusterFaults() {
             @Override
             public ReplicationStrategy around(ReplicationStrategy real) {
-                return ProxyReplica.governed(real, proxy);
+                return ProxyReplica.withMastership(real, proxy);
             }
         };
     }
@@ -381,17 +391,17 @@ class ClusterPlantedFaultTest {
         };
     }
 
-    /** One of the first seeds finds it, by a rule that is there for it. */
-    private static void assertFinds(Set<Rule> rules, ClusterFaults faults) {
-        assertFinds(rules, faults, ClusterPlantedFaultTest::sync);
+    /** Asserts that a run with one of the first seeds violates one of the given rules. */
+    private static void assertDetects(Set<Rule> rules, ClusterFaults faults) {
+        assertDetects(rules, faults, ClusterPlantedFaultTest::sync);
     }
 
     private static ClusterSimulation sync(long seed, ClusterFaults broken) {
         return new ClusterSimulation(
-                seed, new SyncStrategy(), Powers.NONE, GroupOptions.DEFAULT, broken);
+                seed, new SyncStrategy(), OperatorActions.NONE, GroupOptions.DEFAULT, broken);
     }
 
-    private static void assertFinds(
+    private static void assertDetects(
             Set<Rule> rules,
             ClusterFaults faults,
             BiFunction<Long, ClusterFaults, ClusterSimulation> simulation) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
-import io.waystation.simulation.ClusterSimulation.Powers;
+import io.waystation.simulation.ClusterSimulation.OperatorActions;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 
@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /**
- * Runs groups of three nodes through bad days. {@code -Dsimulation.seed=N} runs one seed again,
- * {@code -Dsimulation.seeds=N} sets how many are run.
+ * Runs three-node groups under random faults. {@code -Dsimulation.seed=N} repeats one seed, and
+ * {@code -Dsimulation.seeds=N} sets the number of seeds.
  */
 @Tag("simulation")
 class ClusterSimulationTest {
@@ -39,51 +39,57 @@ class ClusterSimulationTest {
     }
 
     @Test
-    void keepsWhatEachStrategyPromisesWhileOperatorsChangeIt() {
+    void keepsGuaranteesAcrossStrategyChanges() {
         List<ClusterSimulation.Report> reports =
                 runAll("sync and async", SEEDS, ClusterSimulationTest::changing);
         assertTrue(
                 Long.getLong("simulation.seed") != null
                         || reports.stream().anyMatch(report -> report.lostToQuarantine() > 0),
-                "no failover has cost anything: the misfortune is too mild to show it");
+                "no failover lost a message: the faults are too mild");
     }
 
     @Test
-    void anUncleanElectionCostsWhatWasSaidAndUsesNoOffsetTwice() {
+    void uncleanElectionStaysWithinLossEstimateAndReusesNoOffset() {
         List<ClusterSimulation.Report> reports =
                 runAll("unclean elections", SEEDS / 5, ClusterSimulationTest::unclean);
         assertTrue(
                 Long.getLong("simulation.seed") != null
-                        || reports.stream().anyMatch(report -> report.lostByThem() > 0),
-                "no election has cost anything");
+                        || reports.stream().anyMatch(report -> report.lostToUncleanElections() > 0),
+                "no election lost a message");
     }
 
     @Test
-    void makesTheSameRunFromTheSameSeed() {
+    void isDeterministicForSameSeed() {
         assertEquals(sync(7).run(), sync(7).run());
     }
 
-    /** Every second group goes on alone when it has to. */
+    /**
+     * Creates a sync simulation. With an even seed, the group keeps accepting writes below {@code
+     * minInSync}.
+     */
     private static ClusterSimulation sync(long seed) {
         return new ClusterSimulation(
                 seed,
                 new SyncStrategy(),
-                Powers.NONE,
+                OperatorActions.NONE,
                 seed % 2 == 0 ? DEGRADE : GroupOptions.DEFAULT,
                 ClusterFaults.NONE);
     }
 
-    /** Operators change between sync and async; every second group begins with sync. */
+    /**
+     * Creates a simulation in which operators switch between sync and async. With an even seed, the
+     * group starts with sync.
+     */
     private static ClusterSimulation changing(long seed) {
         return new ClusterSimulation(
                 seed,
                 seed % 2 == 0 ? new SyncStrategy() : new AsyncStrategy(),
-                Powers.CHANGE_STRATEGY,
+                OperatorActions.CHANGE_STRATEGY,
                 GroupOptions.DEFAULT,
                 ClusterFaults.NONE);
     }
 
-    /** Operators go on with a replica that lacks something, under each strategy. */
+    /** Creates a simulation with unclean elections, under sync or async depending on the seed. */
     static ClusterSimulation unclean(long seed) {
         return unclean(seed, ClusterFaults.NONE);
     }
@@ -92,7 +98,7 @@ class ClusterSimulationTest {
         return new ClusterSimulation(
                 seed,
                 seed % 2 == 0 ? new SyncStrategy() : new AsyncStrategy(),
-                Powers.ELECT_UNCLEAN,
+                OperatorActions.ELECT_UNCLEAN,
                 DEGRADE,
                 faults);
     }
@@ -111,12 +117,12 @@ class ClusterSimulationTest {
                 reports.stream().mapToLong(ClusterSimulation.Report::acknowledged).sum(),
                 reports.stream().mapToLong(ClusterSimulation.Report::committedMessages).sum(),
                 reports.stream().mapToLong(ClusterSimulation.Report::terms).sum(),
-                reports.stream().mapToLong(ClusterSimulation.Report::changesOfTheSet).sum(),
+                reports.stream().mapToLong(ClusterSimulation.Report::inSyncChanges).sum(),
                 reports.stream().mapToLong(ClusterSimulation.Report::revisions).sum(),
-                reports.stream().mapToLong(ClusterSimulation.Report::setsOfVoters).sum(),
+                reports.stream().mapToLong(ClusterSimulation.Report::voterSetVersions).sum(),
                 reports.stream().mapToLong(ClusterSimulation.Report::lostToQuarantine).sum(),
                 reports.stream().mapToLong(ClusterSimulation.Report::uncleanElections).sum(),
-                reports.stream().mapToLong(ClusterSimulation.Report::lostByThem).sum());
+                reports.stream().mapToLong(ClusterSimulation.Report::lostToUncleanElections).sum());
         return reports;
     }
 }

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/** The fault that a half message can be read by its position. */
+/** A deliberately faulty finder that returns half messages by their position. */
 final class LeakyFinder implements MessageFinder {
     private final MessageFinder real;
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.IntPredicate;
 
-/** The fault that readers see what is in the log and not committed. */
+/** A deliberately faulty queue that returns uncommitted messages to readers. */
 final class LeakyQueue implements QueueIndex {
     private final QueueIndex real;
     private final GroupStore store;

@@ -28,9 +28,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** Breaks a group on purpose: the checkers have to find it, each what it is there for. */
+/** Plants bugs in a group and verifies that the intended checker detects each one. */
 class PlantedFaultTest {
-    /** Some faults show in one seed of 200: a change elsewhere must not make them vanish. */
+    /**
+     * Some bugs appear in only one of 200 seeds, so the limit leaves a margin for unrelated changes
+     * to the runs.
+     */
     private static final int SEEDS_MAX = 2_000;
 
     private static final int CHANGE_LOST_ONE_IN = 20;
@@ -39,8 +42,8 @@ class PlantedFaultTest {
     private static final long STEP_MS = 1000;
 
     @Test
-    void findsRepliesBeforeTheCommit() {
-        assertFinds(
+    void detectsReplyBeforeCommit() {
+        assertDetects(
                 Rule.ACKNOWLEDGED_IS_COMMITTED,
                 new Faults() {
                     @Override
@@ -56,11 +59,11 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsWhatIsAppliedBeforeTheCommit() {
-        assertFinds(Rule.APPLIED_IS_COMMITTED, strategy(EarlyReplica::new));
+    void detectsApplyBeforeCommit() {
+        assertDetects(Rule.APPLIED_IS_COMMITTED, strategy(EarlyReplica::new));
     }
 
-    /** Tells that a record is committed when it is only in the log. */
+    /** Reports a record as committed as soon as it is appended. */
     private static final class EarlyReplica extends ProxyReplica {
         EarlyReplica(Replica real, ReplicaContext context) {
             super(real, context);
@@ -74,8 +77,8 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsReadersWhoSeeTheUncommitted() {
-        assertFinds(
+    void detectsUncommittedReads() {
+        assertDetects(
                 Rule.READ_IS_COMMITTED,
                 store(
                         real ->
@@ -88,38 +91,39 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsAnOverlayThatOutlivesItsMastership() {
+    void detectsOverlayThatOutlivesItsMastership() {
         AtomicLong timeMs = new AtomicLong(FAR_FUTURE_MS);
-        assertFinds(
+        assertDetects(
                 Rule.ACKNOWLEDGED_IS_COMMITTED,
                 new Faults() {
                     @Override
                     public ReplicationStrategy around(ReplicationStrategy real, GroupStore store) {
-                        DeafListener[] listener = new DeafListener[1];
-                        ReplicationStrategy deaf =
-                                ProxyReplica.telling(
-                                        real, broker -> listener[0] = new DeafListener(broker));
+                        StepDownHidingListener[] listener = new StepDownHidingListener[1];
+                        ReplicationStrategy hiding =
+                                ProxyReplica.withListener(
+                                        real,
+                                        broker -> listener[0] = new StepDownHidingListener(broker));
                         return ProxyReplica.strategy(
-                                deaf,
+                                hiding,
                                 (replica, context) ->
-                                        new ForgivingReplica(
+                                        new StaleProposalReplica(
                                                 replica, context, listener[0], timeMs));
                     }
                 });
     }
 
-    /** Keeps from the broker that it was not master in between. */
-    private static final class DeafListener extends ProxyListener {
-        private Term now = Term.NONE;
+    /** Hides every mastership change after the first election from the broker. */
+    private static final class StepDownHidingListener extends ProxyListener {
+        private Term currentTerm = Term.NONE;
 
-        DeafListener(ReplicaListener real) {
+        StepDownHidingListener(ReplicaListener real) {
             super(real);
         }
 
         @Override
         public void onMaster(Term term) {
-            boolean isFirst = now.equals(Term.NONE);
-            now = term;
+            boolean isFirst = currentTerm.equals(Term.NONE);
+            currentTerm = term;
             if (isFirst) {
                 real.onMaster(term);
             }
@@ -127,17 +131,20 @@ class PlantedFaultTest {
 
         @Override
         public void onSlave(Term term, @Nullable NodeId master) {
-            // Not told.
+            // The planted bug drops this event.
         }
     }
 
-    /** Takes what was decided in an older mastership as if it were of this one. */
-    private static final class ForgivingReplica extends ProxyReplica {
-        private final DeafListener listener;
+    /** Accepts proposals from an earlier term as if they belonged to the current one. */
+    private static final class StaleProposalReplica extends ProxyReplica {
+        private final StepDownHidingListener listener;
         private final AtomicLong timeMs;
 
-        ForgivingReplica(
-                Replica real, ReplicaContext context, DeafListener listener, AtomicLong timeMs) {
+        StaleProposalReplica(
+                Replica real,
+                ReplicaContext context,
+                StepDownHidingListener listener,
+                AtomicLong timeMs) {
             super(real, context);
             this.listener = listener;
             this.timeMs = timeMs;
@@ -146,9 +153,10 @@ class PlantedFaultTest {
         @Override
         public void propose(Term term, BatchRecord record) {
             long end = context.log().bounds().endPosition();
-            // The rule about store times would find it, too: it is kept out of the way.
+            // The store time is advanced so that the store time check does not detect the bug
+            // first.
             real.propose(
-                    listener.now,
+                    listener.currentTerm,
                     new RecordEdit(record)
                             .moveTo(end)
                             .storeTime(timeMs.addAndGet(STEP_MS))
@@ -157,8 +165,8 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsAStartThatAppliesTheUncommittedTail() {
-        assertFinds(
+    void detectsUncommittedTailAppliedAtStart() {
+        assertDetects(
                 Rule.APPLIED_IS_COMMITTED,
                 strategy(
                         (real, context) ->
@@ -173,8 +181,8 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsOffsetsTakenFromWhatIsApplied() {
-        assertFinds(
+    void detectsOffsetsAssignedFromAppliedState() {
+        assertDetects(
                 Rule.OFFSETS_ARE_DENSE,
                 new Faults() {
                     @Override
@@ -197,8 +205,8 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsStoreTimesThatFollowTheClockBack() {
-        assertFinds(
+    void detectsDecreasingStoreTimes() {
+        assertDetects(
                 Rule.TIME_GOES_ON,
                 strategy(
                         (real, context) ->
@@ -215,9 +223,9 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsAChangeOfStateThatGetsLost() {
+    void detectsLostStateChange() {
         AtomicInteger changes = new AtomicInteger();
-        assertFinds(
+        assertDetects(
                 Rule.STATE_IS_REPLAY,
                 store(
                         real ->
@@ -247,12 +255,12 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsTimersThatAreDeliveredEarly() {
-        assertFinds(Rule.WAITS_UNSEEN, store(real -> withState(real, new ImpatientTable(real))));
+    void detectsEarlyTimerDelivery() {
+        assertDetects(Rule.WAITS_UNSEEN, store(real -> withState(real, new EarlyTimerTable(real))));
     }
 
-    /** Says of each timer that it is due earlier. */
-    private record ImpatientTable(GroupStore store) implements StateTable {
+    /** Reports an earlier due time for each scheduled message. */
+    private record EarlyTimerTable(GroupStore store) implements StateTable {
         private static final byte TIMER = 'd';
         private static final int EARLY_MS = 150;
 
@@ -278,16 +286,16 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsTimersThatAreDeliveredTwice() {
-        assertFinds(Rule.WAITS_UNSEEN, store(real -> withoutDeletionsOf(real, (byte) 'd')));
+    void detectsDuplicateTimerDelivery() {
+        assertDetects(Rule.WAITS_UNSEEN, store(real -> withoutDeletionsOf(real, (byte) 'd')));
     }
 
     @Test
-    void findsHalfMessagesThatAreNotForgotten() {
-        assertFinds(Rule.WAITS_UNSEEN, store(real -> withoutDeletionsOf(real, (byte) 'r')));
+    void detectsUndeletedHalfMessages() {
+        assertDetects(Rule.WAITS_UNSEEN, store(real -> withoutDeletionsOf(real, (byte) 'r')));
     }
 
-    private static GroupStore withoutDeletionsOf(GroupStore real, byte letter) {
+    private static GroupStore withoutDeletionsOf(GroupStore real, byte keyPrefix) {
         return new ProxyStore(real) {
             @Override
             public void apply(long index, @Nullable BatchRecord record, StateChanges all) {
@@ -296,7 +304,7 @@ class PlantedFaultTest {
                         (key, value) -> {
                             if (value != null) {
                                 some.put(key, value);
-                            } else if (key[0] != letter) {
+                            } else if (key[0] != keyPrefix) {
                                 some.delete(key);
                             }
                         });
@@ -306,8 +314,8 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsHalfMessagesThatAreSeen() {
-        assertFinds(
+    void detectsVisibleHalfMessages() {
+        assertDetects(
                 Rule.WAITS_UNSEEN,
                 store(
                         real ->
@@ -329,18 +337,18 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsCommandsThatNobodyAnswers() {
-        assertFinds(
+    void detectsCommandsWithoutReply() {
+        assertDetects(
                 Rule.ONE_REPLY,
                 new Faults() {
                     @Override
                     public ReplicationStrategy around(ReplicationStrategy real, GroupStore store) {
-                        return ProxyReplica.telling(real, SilentListener::new);
+                        return ProxyReplica.withListener(real, SilentListener::new);
                     }
                 });
     }
 
-    /** Tells nothing more from the end of the first mastership on. */
+    /** Drops all role and commit events after the first mastership ends. */
     private static final class SilentListener extends ProxyListener {
         private boolean wasMaster;
         private boolean isSilent;
@@ -374,9 +382,9 @@ class PlantedFaultTest {
     }
 
     @Test
-    void findsWhatIsStoredThoughItWasRefused() {
+    void detectsStoredRefusedMessages() {
         AtomicInteger proposals = new AtomicInteger();
-        assertFinds(
+        assertDetects(
                 Rule.REFUSED_IS_NOT_STORED,
                 strategy(
                         (real, context) ->
@@ -386,26 +394,26 @@ class PlantedFaultTest {
                                         super.propose(term, record);
                                         if (proposals.incrementAndGet() % REFUSED_ONE_IN == 0) {
                                             throw new WaystationException(
-                                                    Category.RETRY, "Not taken, it says");
+                                                    Category.RETRY, "Refused although appended");
                                         }
                                     }
                                 }));
     }
 
     @Test
-    void findsAGroupThatStaysDown() {
-        assertFinds(
+    void detectsGroupThatStaysDown() {
+        assertDetects(
                 Rule.GROUP_LIVES,
                 new Faults() {
                     @Override
                     public ReplicationStrategy around(ReplicationStrategy real, GroupStore store) {
-                        return ProxyReplica.telling(
+                        return ProxyReplica.withListener(
                                 real,
                                 broker ->
                                         new ProxyListener(broker) {
                                             @Override
                                             public void onMaster(Term term) {
-                                                // Not told.
+                                                // The planted bug drops this event.
                                             }
                                         });
                     }
@@ -444,8 +452,8 @@ class PlantedFaultTest {
         };
     }
 
-    /** One of the first seeds finds it, by the rule that is there for it. */
-    static void assertFinds(Rule rule, Faults faults) {
+    /** Asserts that a run with one of the first seeds violates the given rule. */
+    static void assertDetects(Rule rule, Faults faults) {
         Map<Long, Rule> found = new TreeMap<>();
         for (long seed = 1; seed <= SEEDS_MAX; seed++) {
             try {

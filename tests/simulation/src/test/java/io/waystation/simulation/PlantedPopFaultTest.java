@@ -13,23 +13,25 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** Breaks consumption by POP on purpose: the checkers have to find it. */
+/** Plants bugs in POP consumption and verifies that the checkers detect them. */
 class PlantedPopFaultTest {
 
     @Test
-    void findsMessagesThatDoNotComeAgain() {
-        PlantedFaultTest.assertFinds(
+    void detectsMissingRedelivery() {
+        PlantedFaultTest.assertDetects(
                 Rule.POP_LOSES_NOTHING,
                 new Faults() {
                     @Override
-                    public Life.Told around(Life.Told told) {
-                        return new ToldWrongly(told) {
+                    public Incarnation.Listener around(Incarnation.Listener listener) {
+                        return new ForwardingListener(listener) {
                             @Override
-                            public void expired(Life life, PopExpired expired) {
+                            public void onPopExpired(Incarnation incarnation, PopExpired expired) {
                                 PopReceipt receipt = expired.receipt();
-                                life.engine()
+                                incarnation
+                                        .engine()
                                         .pops()
-                                        .acknowledge(receipt.group(), List.of(receipt), nobody());
+                                        .acknowledge(
+                                                receipt.group(), List.of(receipt), ignoredReply());
                             }
                         };
                     }
@@ -37,23 +39,23 @@ class PlantedPopFaultTest {
     }
 
     @Test
-    void findsDeliveriesThatARestartForgets() {
-        PlantedFaultTest.assertFinds(Rule.POP_GIVES_TO_ONE, forgetful());
-        PlantedFaultTest.assertFinds(Rule.POP_SETTLES_ONCE, forgetful());
+    void detectsDeliveriesLostOnRestart() {
+        PlantedFaultTest.assertDetects(Rule.POP_GIVES_TO_ONE, losingPopState());
+        PlantedFaultTest.assertDetects(Rule.POP_SETTLES_ONCE, losingPopState());
     }
 
-    private static Faults forgetful() {
+    private static Faults losingPopState() {
         return new Faults() {
             @Override
             public GroupStore around(GroupStore real) {
-                return new ForgetfulStore(real);
+                return new PopStateHidingStore(real);
             }
         };
     }
 
-    /** Has nothing of POP for who opens it. */
-    private static final class ForgetfulStore extends ProxyStore {
-        ForgetfulStore(GroupStore real) {
+    /** Hides the persisted POP state from prefix scans, so that a restart loses it. */
+    private static final class PopStateHidingStore extends ProxyStore {
+        PopStateHidingStore(GroupStore real) {
             super(real);
         }
 
@@ -76,35 +78,35 @@ class PlantedPopFaultTest {
         }
     }
 
-    private static Reply<Integer> nobody() {
+    private static Reply<Integer> ignoredReply() {
         return new Reply<>() {
             @Override
             public void done(Integer settled) {
-                // Nobody waits.
+                // The reply is ignored.
             }
 
             @Override
             public void refused(Refusal refusal) {
-                // Nobody waits.
+                // The reply is ignored.
             }
         };
     }
 
-    private static class ToldWrongly implements Life.Told {
-        private final Life.Told real;
+    private static class ForwardingListener implements Incarnation.Listener {
+        private final Incarnation.Listener real;
 
-        ToldWrongly(Life.Told real) {
+        ForwardingListener(Incarnation.Listener real) {
             this.real = real;
         }
 
         @Override
-        public void master() {
-            real.master();
+        public void onMaster() {
+            real.onMaster();
         }
 
         @Override
-        public void expired(Life life, PopExpired expired) {
-            real.expired(life, expired);
+        public void onPopExpired(Incarnation incarnation, PopExpired expired) {
+            real.onPopExpired(incarnation, expired);
         }
     }
 }

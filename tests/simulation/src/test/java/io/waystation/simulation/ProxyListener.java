@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 
-/** A listener that passes everything on; faults override what they break. */
+/** A listener that delegates every call. Planted bugs override the calls that they break. */
 class ProxyListener implements ReplicaListener {
     protected final ReplicaListener real;
 
@@ -28,8 +28,8 @@ class ProxyListener implements ReplicaListener {
     }
 
     @Override
-    public void onDoubt(String why) {
-        real.onDoubt(why);
+    public void onDoubt(String reason) {
+        real.onDoubt(reason);
     }
 
     @Override

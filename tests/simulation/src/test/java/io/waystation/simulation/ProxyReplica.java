@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
-/** A replica that does what another does; faults override what they break. */
+/** A replica that delegates every call. Planted bugs override the calls that they break. */
 class ProxyReplica implements Replica {
     protected final Replica real;
     protected final ReplicaContext context;
@@ -24,7 +24,7 @@ class ProxyReplica implements Replica {
         this.context = context;
     }
 
-    /** A strategy whose replicas are behind proxies. */
+    /** Returns a strategy that wraps each replica in a proxy. */
     static ReplicationStrategy strategy(
             ReplicationStrategy real, BiFunction<Replica, ReplicaContext, Replica> proxy) {
         return new ReplicationStrategy() {
@@ -40,18 +40,18 @@ class ProxyReplica implements Replica {
         };
     }
 
-    /** A strategy that tells another listener than the broker's. */
-    static ReplicationStrategy telling(
+    /** Returns a strategy whose replicas notify a wrapper of the broker's listener. */
+    static ReplicationStrategy withListener(
             ReplicationStrategy real, UnaryOperator<ReplicaListener> listener) {
-        return within(
+        return withContext(
                 real,
                 context -> with(context, context.ports(), listener.apply(context.listener())));
     }
 
-    /** A strategy that has another way to the controller than the node's. */
-    static ReplicationStrategy governed(
+    /** Returns a strategy whose replicas reach the controller through a proxy. */
+    static ReplicationStrategy withMastership(
             ReplicationStrategy real, BiFunction<Mastership, ReplicaContext, Mastership> proxy) {
-        return within(
+        return withContext(
                 real,
                 context -> {
                     ReplicaPorts ports = context.ports();
@@ -66,8 +66,8 @@ class ProxyReplica implements Replica {
                 });
     }
 
-    private static ReplicationStrategy within(
-            ReplicationStrategy real, UnaryOperator<ReplicaContext> surroundings) {
+    private static ReplicationStrategy withContext(
+            ReplicationStrategy real, UnaryOperator<ReplicaContext> decorator) {
         return new ReplicationStrategy() {
             @Override
             public String name() {
@@ -76,7 +76,7 @@ class ProxyReplica implements Replica {
 
             @Override
             public Replica open(ReplicaContext context) {
-                return real.open(surroundings.apply(context));
+                return real.open(decorator.apply(context));
             }
         };
     }

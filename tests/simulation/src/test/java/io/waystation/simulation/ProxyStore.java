@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 
-/** A store that does what another does; faults override what they break. */
+/** A store that delegates every call. Planted bugs override the calls that they break. */
 class ProxyStore implements GroupStore {
     protected final GroupStore real;
 
@@ -65,13 +65,13 @@ class ProxyStore implements GroupStore {
     }
 
     @Override
-    public void snapshot(Path folder) {
-        real.snapshot(folder);
+    public void snapshot(Path directory) {
+        real.snapshot(directory);
     }
 
     @Override
-    public BackupSummary backup(Path folder, BackupOrigin origin, BackupProgress progress) {
-        return real.backup(folder, origin, progress);
+    public BackupSummary backup(Path directory, BackupOrigin origin, BackupProgress progress) {
+        return real.backup(directory, origin, progress);
     }
 
     @Override

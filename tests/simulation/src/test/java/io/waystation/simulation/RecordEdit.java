@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.LongUnaryOperator;
 import java.util.zip.CRC32C;
 
-/** A copy of a record that was changed afterwards, its checksums right again. */
+/** Edits a copy of a batch record and recomputes its checksums. */
 final class RecordEdit {
     private static final int POSITION_AT = 8;
     private static final int TIME_AT = 16;
@@ -42,7 +42,9 @@ final class RecordEdit {
     }
 
     /**
-     * @param first queue to the offset of its first message in this record
+     * Renumbers the messages of each queue consecutively.
+     *
+     * @param first maps a queue to the offset of its first message in this record
      */
     RecordEdit offsets(LongUnaryOperator first) {
         Map<Long, Long> next = new HashMap<>();
@@ -69,11 +71,11 @@ final class RecordEdit {
         return BatchRecord.of(bytes);
     }
 
-    private void putCrc(int from, int hole, int to) {
+    private void putCrc(int from, int crcAt, int to) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(from, hole - from));
-        crc.update(bytes.slice(hole + Integer.BYTES, to - hole - Integer.BYTES));
-        bytes.putInt(hole, (int) crc.getValue());
+        crc.update(bytes.slice(from, crcAt - from));
+        crc.update(bytes.slice(crcAt + Integer.BYTES, to - crcAt - Integer.BYTES));
+        bytes.putInt(crcAt, (int) crc.getValue());
     }
 
     private void forEachMessage(MessageAt change) {

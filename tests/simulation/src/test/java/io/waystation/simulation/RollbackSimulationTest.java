@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.replication.masterslave.SyncStrategy;
-import io.waystation.simulation.ClusterSimulation.Powers;
+import io.waystation.simulation.ClusterSimulation.OperatorActions;
 import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** The cluster simulation with disks that return older than they were. */
+/** Runs the cluster simulation with disks that are rolled back to earlier copies. */
 @Tag("recovery")
 class RollbackSimulationTest {
     private static final int SEEDS =
@@ -47,13 +47,17 @@ class RollbackSimulationTest {
     private static int run(long seed, ReplicationStrategy strategy) {
         GroupOptions options = seed % 2 == 0 ? DEGRADE : GroupOptions.DEFAULT;
         ClusterSimulation simulation =
-                new ClusterSimulation(seed, strategy, Powers.NONE, options, ClusterFaults.NONE)
+                new ClusterSimulation(
+                                seed, strategy, OperatorActions.NONE, options, ClusterFaults.NONE)
                         .withRollbacks();
         simulation.run();
         return simulation.rollbacks();
     }
 
-    /** Never tells the controller that it is unverified. */
+    /**
+     * A deliberately faulty strategy that never reports its replica as unverified to the
+     * controller.
+     */
     private static final class TrustingStrategy implements ReplicationStrategy {
         private final ReplicationStrategy real = new SyncStrategy();
 

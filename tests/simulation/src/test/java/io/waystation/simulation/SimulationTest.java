@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Runs groups through bad days. {@code -Dsimulation.seed=N} runs one seed again, {@code
- * -Dsimulation.seeds=N} sets how many are run.
+ * Runs single groups under random faults. {@code -Dsimulation.seed=N} repeats one seed, and {@code
+ * -Dsimulation.seeds=N} sets the number of seeds.
  */
 @Tag("simulation")
 class SimulationTest {
@@ -23,7 +23,7 @@ class SimulationTest {
                     "simulation.seeds", Boolean.getBoolean("waystation.full") ? 200 : 30);
 
     @Test
-    void keepsItsPromisesOnBadDays() {
+    void keepsInvariantsUnderRandomFaults() {
         Long only = Long.getLong("simulation.seed");
         List<Simulation.Report> reports =
                 Seeds.run(SEEDS, seed -> new Simulation(seed, Faults.NONE).run());
@@ -31,14 +31,14 @@ class SimulationTest {
         long messages = 0;
         long read = 0;
         long settled = 0;
-        int[] waited = new int[3];
+        int[] pendingOutcomes = new int[3];
         for (Simulation.Report report : reports) {
             acknowledged += report.acknowledged();
             messages += report.committedMessages();
             read += report.messagesRead();
             settled += report.popsSettled();
-            for (int i = 0; i < waited.length; i++) {
-                waited[i] += report.deliveredCommittedGivenUp().get(i);
+            for (int i = 0; i < pendingOutcomes.length; i++) {
+                pendingOutcomes[i] += report.deliveredCommittedDiscarded().get(i);
             }
         }
         LOG.info(
@@ -49,16 +49,16 @@ class SimulationTest {
                 messages,
                 read,
                 settled,
-                waited[0],
-                waited[1],
-                waited[2]);
+                pendingOutcomes[0],
+                pendingOutcomes[1],
+                pendingOutcomes[2]);
         assertTrue(acknowledged > 0 && messages > 0 && read > 0 && settled > 0, "nothing happened");
-        boolean hasWaited = IntStream.of(waited).allMatch(count -> count > 0);
-        assertTrue(hasWaited || only != null, "nothing has waited");
+        boolean hasAllOutcomes = IntStream.of(pendingOutcomes).allMatch(count -> count > 0);
+        assertTrue(hasAllOutcomes || only != null, "an outcome of pending messages never occurred");
     }
 
     @Test
-    void makesTheSameRunFromTheSameSeed() {
+    void isDeterministicForSameSeed() {
         assertEquals(new Simulation(7, Faults.NONE).run(), new Simulation(7, Faults.NONE).run());
     }
 }

@@ -3,7 +3,7 @@ package io.waystation.simulation;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.replication.masterslave.SyncStrategy;
-import io.waystation.simulation.ClusterSimulation.Powers;
+import io.waystation.simulation.ClusterSimulation.OperatorActions;
 import io.waystation.simulation.ClusterSimulation.Report;
 import io.waystation.spi.replication.GroupOptions;
 
@@ -12,13 +12,15 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** A {@code sync} group with {@code minZones=2} under all faults, including the loss of a room. */
+/**
+ * Runs a {@code sync} group with {@code minZones=2} under all faults, including the loss of a zone.
+ */
 @Tag("simulation")
 class ZoneSimulationTest {
     private static final int SEEDS = Boolean.getBoolean("waystation.full") ? 400 : 15;
 
     @Test
-    void everyAcknowledgedMessageIsInBothRooms() {
+    void everyAcknowledgedMessageIsInBothZones() {
         List<Report> reports =
                 Seeds.run(
                         SEEDS,
@@ -26,10 +28,10 @@ class ZoneSimulationTest {
                                 new ClusterSimulation(
                                                 seed,
                                                 new SyncStrategy(),
-                                                Powers.NONE,
+                                                OperatorActions.NONE,
                                                 GroupOptions.DEFAULT,
                                                 ClusterFaults.NONE)
-                                        .inTwoRooms()
+                                        .inTwoZones()
                                         .run());
 
         assertTrue(reports.stream().mapToInt(Report::acknowledged).sum() > 10 * reports.size());

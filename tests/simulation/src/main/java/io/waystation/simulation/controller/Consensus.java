@@ -11,7 +11,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** One order of all commands, and the state that it gives: what any voter will come to. */
+/**
+ * An idealised consensus log: the total order of all controller commands, and the resulting state
+ * that every voter eventually reaches.
+ */
 final class Consensus {
     private static final int DELAY_MAX_NS = 8_000_000;
     private static final int SLOW_ONE_IN = 20;
@@ -23,10 +26,10 @@ final class Consensus {
     private final RandomGenerator random;
     private final List<ControllerCommand> commands = new ArrayList<>();
     private final List<Consumer<ControllerCommand>> observers = new ArrayList<>();
-    private final Rules rules;
+    private final StateTransition rules;
     private ControllerState state = ControllerState.EMPTY;
 
-    Consensus(EventLoop loop, RandomGenerator random, Rules rules) {
+    Consensus(EventLoop loop, RandomGenerator random, StateTransition rules) {
         this.loop = loop;
         this.random = random;
         this.rules = rules;
@@ -48,16 +51,14 @@ final class Consensus {
         return commands.get(number);
     }
 
-    /**
-     * @param observer called for each command that was confirmed
-     */
+    /** Registers an observer that is called for each confirmed command. */
     void observe(Consumer<ControllerCommand> observer) {
         observers.add(observer);
     }
 
     /**
-     * Puts a command in its place; it may be lost when no majority can be reached, and may take
-     * effect long after whoever sent it has crashed.
+     * Commits a command after a random delay. The command may be lost if no majority is reachable,
+     * and may take effect long after its sender has crashed.
      */
     void submit(ControllerCommand command, BooleanSupplier hasMajority) {
         int max = random.nextInt(SLOW_ONE_IN) == 0 ? SLOW_MAX_NS : DELAY_MAX_NS;

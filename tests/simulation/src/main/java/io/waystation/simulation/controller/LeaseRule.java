@@ -6,17 +6,17 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.Mastership;
 
-/** How a node counts its leases; other rules than its own are a planted fault. */
+/** Computes a node's lease expiry. Any implementation other than {@link #REAL} is a planted bug. */
 public interface LeaseRule {
-    /** As the product does. */
+    /** The product's own lease computation. */
     LeaseRule REAL = new LeaseRule() {};
 
-    /** A voter has answered. */
-    default void told(NodeId voter, Told told, Moment now) {
-        // The real one hears it anyway.
+    /** Called when a voter responds to a heartbeat. */
+    default void onHeartbeatResponse(NodeId voter, Told response, Moment now) {
+        // The real implementation receives the response directly.
     }
 
-    /** As {@link Mastership#leaseUntilNs}. */
+    /** Returns the lease expiry, as defined by {@link Mastership#leaseUntilNs}. */
     default long untilNs(Mastership real, Term term, Moment now) {
         return real.leaseUntilNs(term);
     }

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/** The voters, and who of them leads. */
+/** A simulated controller: its voters and their leader election. Not thread-safe. */
 public final class SimulatedController {
     private static final int VACANCY_MIN_NS = 100_000_000;
     private static final int VACANCY_MAX_NS = 300_000_000;
@@ -36,30 +36,32 @@ public final class SimulatedController {
     private final Map<NodeId, SimulatedVoter> voters = new TreeMap<>();
     private final SimulatedMembers members = new SimulatedMembers(this);
     private final Map<NodeId, SimulatedMastership> joined = new TreeMap<>();
-    private Predicate<ControllerCommand> isLost = command -> false;
+    private Predicate<ControllerCommand> isDropped = command -> false;
     private @Nullable NodeId leader;
     private boolean isVacant;
 
     /**
-     * @param rules by which commands are carried out
+     * Creates a controller without voters.
+     *
+     * @param transition the function that applies commands to the state
      */
     public SimulatedController(
             EventLoop loop,
             RandomGenerator random,
             SimulatedNetwork network,
             LeaseTimes times,
-            Rules rules) {
+            StateTransition transition) {
         this.loop = loop;
         this.random = random;
         this.network = network;
         this.times = times;
-        this.consensus = new Consensus(loop, random, rules);
+        this.consensus = new Consensus(loop, random, transition);
     }
 
     /**
-     * Starts nodes that can vote and were never there.
+     * Creates and starts the nodes that are eligible to vote.
      *
-     * @param founders with whom the controller begins, some of them
+     * @param founders the subset of the nodes that forms the initial voter set
      */
     public void startVoters(List<NodeId> ids, List<NodeId> founders) {
         members.begin(founders);
@@ -67,7 +69,7 @@ public final class SimulatedController {
         voters.values().forEach(SimulatedVoter::start);
     }
 
-    /** All that can vote, whether they do or not. */
+    /** Returns all nodes that are eligible to vote, whether or not they are currently voters. */
     public List<NodeId> voters() {
         return new ArrayList<>(voters.keySet());
     }
@@ -76,27 +78,27 @@ public final class SimulatedController {
         return times;
     }
 
-    /** The state after all commands that have their place in the order. */
+    /** Returns the state after all committed commands. */
     public ControllerState state() {
         return consensus.state();
     }
 
-    /**
-     * @param observer called after each command that was confirmed, at once
-     */
+    /** Registers an observer that is called immediately after each confirmed command. */
     public void observe(Consumer<ControllerCommand> observer) {
         consensus.observe(observer);
     }
 
     /**
-     * @param which of the commands that have no place in the order yet never get one
+     * Sets a filter that drops commands before they are committed.
+     *
+     * @param filter matches the commands to drop
      */
-    public void lose(Predicate<ControllerCommand> which) {
-        isLost = which;
+    public void dropCommands(Predicate<ControllerCommand> filter) {
+        isDropped = filter;
     }
 
-    /** An operator's command, which takes effect at once. */
-    public void order(ControllerCommand command) {
+    /** Commits an operator's command immediately. */
+    public void commitNow(ControllerCommand command) {
         consensus.commit(command);
     }
 
@@ -112,14 +114,14 @@ public final class SimulatedController {
         return voter(voter).isUp();
     }
 
-    /** Which voter leads; null while none does. */
+    /** Returns the controller leader, or null if there is none. */
     public @Nullable NodeId leader() {
         return leader;
     }
 
-    /** Takes a crashed voter's disk, if the others can go on without it. */
+    /** Wipes a crashed voter's disk if the other voters still form a majority. */
     public void wipe(NodeId voter) {
-        if (members.canSpare(voter)) {
+        if (members.hasMajorityWithout(voter)) {
             voter(voter).wipe();
         }
     }
@@ -132,15 +134,15 @@ public final class SimulatedController {
         return voter;
     }
 
-    void joined(NodeId node, SimulatedMastership life) {
-        joined.put(node, life);
+    void joined(NodeId node, SimulatedMastership mastership) {
+        joined.put(node, mastership);
     }
 
     VoterOptions options() {
         return new VoterOptions(members.founders(), times, Map.of());
     }
 
-    /** Sends what nodes and voters tell each other, as bytes. */
+    /** Encodes and sends a message between nodes and voters. */
     void send(NodeId from, NodeId to, Message message) {
         ByteBuffer bytes = MessageCodec.encode(message);
         if (from.equals(to)) {
@@ -183,14 +185,14 @@ public final class SimulatedController {
     }
 
     void submit(ControllerCommand command) {
-        consensus.submit(command, () -> hasMajority() && !isLost.test(command));
+        consensus.submit(command, () -> hasMajority() && !isDropped.test(command));
     }
 
     SimulatedMembers members() {
         return members;
     }
 
-    /** All that voters can speak to. */
+    /** Returns all nodes that the voters can send to. */
     Set<NodeId> nodes() {
         Set<NodeId> nodes = new TreeSet<>(voters.keySet());
         nodes.addAll(joined.keySet());
@@ -201,7 +203,10 @@ public final class SimulatedController {
         return voters.keySet().stream().anyMatch(members::hasMajority);
     }
 
-    /** The leader leads on while it can; after it comes another, some time later. */
+    /**
+     * Returns whether the voter is the leader. A leader that has lost its majority is deposed, and
+     * a successor is elected after a random delay.
+     */
     boolean isLeader(NodeId voter) {
         if (leader != null && !members.hasMajority(leader)) {
             leader = null;
@@ -213,7 +218,7 @@ public final class SimulatedController {
         return voter.equals(leader);
     }
 
-    /** The voter that leads lets another do it. */
+    /** Makes the current leader step down. */
     void resign() {
         leader = null;
     }

@@ -25,7 +25,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A node's end of mastership from start to crash or stop, with one replica at a time. */
+/**
+ * The controller client of one node incarnation, from its start to its crash or stop. It serves one
+ * replica at a time.
+ */
 public final class SimulatedMastership implements MastershipProvider, NodePorts {
     private final NodeId node;
     private final DriftingClock clock;
@@ -64,34 +67,34 @@ public final class SimulatedMastership implements MastershipProvider, NodePorts 
         return replica;
     }
 
-    /** The decision that the replica knows; null before the first. */
+    /** Returns the latest decision that the replica received, or null before the first. */
     public @Nullable GroupDecision latest() {
         return replica == null ? null : replica.latest;
     }
 
-    /** Whether the replica has reported that it caught up with a master. */
+    /** Returns whether the replica has reported that it caught up with a master. */
     public boolean isVerified() {
         return replica != null && replica.isVerified;
     }
 
-    /** The configuration document, as an operator at this node has it. */
+    /** Returns the configuration document as an operator on this node accesses it. */
     public ConfigurationDocument configuration() {
         return real.configuration();
     }
 
-    /** What an operator at this node can ask. */
+    /** Returns the administrative operations available to an operator on this node. */
     public MastershipAdmin admin() {
         return real.admin();
     }
 
-    /** Whether the replica may act alone now, for all it knows. */
+    /** Returns whether the replica considers itself master with a valid lease. */
     public boolean holdsLease() {
         return replica != null && replica.holdsLease();
     }
 
     void receive(NodeId from, Message.ToNode message) {
-        if (message instanceof Told told) {
-            rule.told(from, told, moment());
+        if (message instanceof Told response) {
+            rule.onHeartbeatResponse(from, response, moment());
         }
         real.receive(from, message);
     }
@@ -106,15 +109,15 @@ public final class SimulatedMastership implements MastershipProvider, NodePorts 
         return new Moment(clock.monotonicNs(), clock.bootNs());
     }
 
-    /** Remembers what the checkers want to know. */
+    /** Delegates to the real mastership and records the state that the checkers need. */
     private final class Replica implements Mastership {
-        private final Mastership ofNode;
+        private final Mastership delegate;
         private @Nullable GroupDecision latest;
         private boolean hasLeft;
         private boolean isVerified;
 
-        Replica(Mastership ofNode) {
-            this.ofNode = ofNode;
+        Replica(Mastership delegate) {
+            this.delegate = delegate;
         }
 
         boolean holdsLease() {
@@ -126,7 +129,7 @@ public final class SimulatedMastership implements MastershipProvider, NodePorts 
 
         @Override
         public void join(LogEnd end, Consumer<GroupDecision> decisions) {
-            ofNode.join(
+            delegate.join(
                     end,
                     decision -> {
                         latest = decision;
@@ -136,34 +139,34 @@ public final class SimulatedMastership implements MastershipProvider, NodePorts 
 
         @Override
         public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
-            ofNode.alterInSync(expected, inSync);
+            delegate.alterInSync(expected, inSync);
         }
 
         @Override
         public long leaseUntilNs(Term term) {
-            return rule.untilNs(ofNode, term, moment());
+            return rule.untilNs(delegate, term, moment());
         }
 
         @Override
         public boolean covers(Term term, long position) {
-            return ofNode.covers(term, position);
+            return delegate.covers(term, position);
         }
 
         @Override
         public void setVerified(boolean isVerified) {
             this.isVerified = isVerified;
-            ofNode.setVerified(isVerified);
+            delegate.setVerified(isVerified);
         }
 
         @Override
         public void yieldTo(GroupDecision expected, NodeId successor, LogEnd common) {
-            ofNode.yieldTo(expected, successor, common);
+            delegate.yieldTo(expected, successor, common);
         }
 
         @Override
         public void leave() {
             hasLeft = true;
-            ofNode.leave();
+            delegate.leave();
         }
     }
 }

@@ -12,13 +12,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Who belongs to the idealised consensus: changes one after another, each by a majority. */
+/**
+ * The membership of the idealised consensus group. Changes happen one at a time, and each requires
+ * a majority.
+ */
 final class SimulatedMembers {
     private static final int CHANGE_MAX_NS = 300_000_000;
 
     private final SimulatedController controller;
     private List<NodeId> founders = List.of();
-    private RaftMembers now = new RaftMembers(Set.of(), Set.of());
+    private RaftMembers current = new RaftMembers(Set.of(), Set.of());
     private boolean isChanging;
 
     SimulatedMembers(SimulatedController controller) {
@@ -27,7 +30,7 @@ final class SimulatedMembers {
 
     void begin(List<NodeId> first) {
         founders = List.copyOf(first);
-        now =
+        current =
                 new RaftMembers(
                         first.stream()
                                 .map(node -> new RaftMember(node, 0))
@@ -39,12 +42,15 @@ final class SimulatedMembers {
         return founders;
     }
 
-    /** Null while they change. */
-    @Nullable RaftMembers now() {
-        return isChanging ? null : now;
+    /** Returns the current members, or null while a change is in progress. */
+    @Nullable RaftMembers current() {
+        return isChanging ? null : current;
     }
 
-    /** It comes about, or not, also when whoever has asked for it leads no longer. */
+    /**
+     * Starts a membership change. It completes or fails after a random delay, even if its requester
+     * is no longer the leader.
+     */
     void change(NodeId leader, RaftMembers next) {
         isChanging = true;
         controller
@@ -53,55 +59,62 @@ final class SimulatedMembers {
                         1 + controller.random().nextInt(CHANGE_MAX_NS),
                         () -> {
                             isChanging = false;
-                            if (hasMajority(leader) && isMajority(next, isOpen(leader))) {
-                                now = next;
+                            if (hasMajority(leader) && isMajority(next, isReachableFrom(leader))) {
+                                current = next;
                             }
                         });
     }
 
-    /** Whether one gets the log, with a vote or without. */
-    boolean getsLog(SimulatedVoter voter) {
-        return now.all().anyMatch(voter.member()::equals)
+    /** Returns whether the node currently receives the log, as a voter or a learner. */
+    boolean receivesLog(SimulatedVoter voter) {
+        return current.all().anyMatch(voter.member()::equals)
                 && voter.isUp()
-                && isMajority(now, isOpen(voter.id()));
+                && isMajority(current, isReachableFrom(voter.id()));
     }
 
-    /** Whether one votes, and sees more than half of all that do. */
+    /** Returns whether the node is a voter and can reach a majority of the voters. */
     boolean hasMajority(NodeId seenFrom) {
         SimulatedVoter voter = controller.voter(seenFrom);
-        return now.voters().contains(voter.member()) && getsLog(voter);
+        return current.voters().contains(voter.member()) && receivesLog(voter);
     }
 
     Set<NodeId> reachableFrom(NodeId voter) {
-        return now.all().filter(isOpen(voter)).map(RaftMember::node).collect(Collectors.toSet());
+        return current.all()
+                .filter(isReachableFrom(voter))
+                .map(RaftMember::node)
+                .collect(Collectors.toSet());
     }
 
-    /** Whether a majority is there, in the consensus and for promises, that has all its disks. */
-    boolean canSpare(NodeId voter) {
-        Predicate<RaftMember> stays = member -> !member.node().equals(voter) && isOnItsDisk(member);
-        List<RaftMember> promising =
+    /**
+     * Returns whether a majority with intact disks remains without this voter, both in the
+     * consensus group and in the voter set that grants leases.
+     */
+    boolean hasMajorityWithout(NodeId voter) {
+        Predicate<RaftMember> stays =
+                member -> !member.node().equals(voter) && hasOriginalDisk(member);
+        List<RaftMember> leaseVoters =
                 controller.state().voters().members().entrySet().stream()
                         .map(each -> new RaftMember(each.getKey(), each.getValue()))
                         .toList();
-        return !isChanging && isMajority(now, stays) && isMajority(promising, stays);
+        return !isChanging && isMajority(current, stays) && isMajority(leaseVoters, stays);
     }
 
-    private Predicate<RaftMember> isOpen(NodeId from) {
+    private Predicate<RaftMember> isReachableFrom(NodeId from) {
         return member ->
-                isOnItsDisk(member)
+                hasOriginalDisk(member)
                         && controller.voter(member.node()).isUp()
                         && controller.network().isOpen(from, member.node());
     }
 
-    private boolean isOnItsDisk(RaftMember member) {
+    private boolean hasOriginalDisk(RaftMember member) {
         return controller.voter(member.node()).member().equals(member);
     }
 
-    private static boolean isMajority(RaftMembers members, Predicate<RaftMember> those) {
-        return isMajority(members.voters(), those);
+    private static boolean isMajority(RaftMembers members, Predicate<RaftMember> condition) {
+        return isMajority(members.voters(), condition);
     }
 
-    private static boolean isMajority(Collection<RaftMember> all, Predicate<RaftMember> those) {
-        return all.stream().filter(those).count() > all.size() / 2;
+    private static boolean isMajority(Collection<RaftMember> all, Predicate<RaftMember> condition) {
+        return all.stream().filter(condition).count() > all.size() / 2;
     }
 }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What a voter has around it: applies commands some time after they have their place. */
+/** The simulated environment of one voter. It applies committed commands after a random lag. */
 final class SimulatedVoter implements VoterPorts, Membership {
     private static final int TICK_NS = 15_000_000;
     private static final int LAG_ONE_IN = 5;
@@ -28,13 +28,13 @@ final class SimulatedVoter implements VoterPorts, Membership {
     private final SimulatedController controller;
     private final DriftingClock clock;
 
-    // On its disk: what it has applied, and what it agreed to.
+    // These fields model the voter's disk: its applied state and its persisted agreements.
     private ControllerState state = ControllerState.EMPTY;
     private int applied;
     private final Map<GroupName, Long> agreed = new TreeMap<>();
 
-    /** How many disks it had before. */
-    private int number;
+    /** The number of times that the voter's disk was wiped. */
+    private int incarnation;
 
     private @Nullable Voter running;
 
@@ -65,16 +65,16 @@ final class SimulatedVoter implements VoterPorts, Membership {
         controller.network().unplug(id, controller.random().nextBoolean());
     }
 
-    /** Its disk is lost; the next one is another member's. */
+    /** Wipes the voter's disk, after which the voter counts as a different Raft member. */
     void wipe() {
         state = ControllerState.EMPTY;
         applied = 0;
         agreed.clear();
-        number++;
+        incarnation++;
     }
 
     RaftMember member() {
-        return new RaftMember(id, number);
+        return new RaftMember(id, incarnation);
     }
 
     void receive(NodeId from, Message.ToVoter message) {
@@ -97,7 +97,7 @@ final class SimulatedVoter implements VoterPorts, Membership {
     }
 
     private void tick(Voter voter) {
-        if (controller.members().getsLog(this) && controller.random().nextInt(LAG_ONE_IN) > 0) {
+        if (controller.members().receivesLog(this) && controller.random().nextInt(LAG_ONE_IN) > 0) {
             while (applied < controller.consensus().size()) {
                 ControllerCommand next = controller.consensus().command(applied);
                 state = controller.consensus().apply(state, next).state();
@@ -108,7 +108,7 @@ final class SimulatedVoter implements VoterPorts, Membership {
         voter.tick();
     }
 
-    // --- what the voter asks for
+    // --- VoterPorts and Membership
 
     @Override
     public void send(NodeId to, Message message) {
@@ -142,7 +142,7 @@ final class SimulatedVoter implements VoterPorts, Membership {
 
     @Override
     public @Nullable RaftMembers members() {
-        return controller.isLeader(id) ? controller.members().now() : null;
+        return controller.isLeader(id) ? controller.members().current() : null;
     }
 
     @Override

@@ -1,6 +1,7 @@
 /**
- * The controller's logic under an idealised consensus: commands get one order, when a majority of
- * the voters can be reached; voters learn of it in their own time, crash and are cut off.
+ * Runs the controller's logic on an idealised consensus. Commands are totally ordered whenever a
+ * majority of the voters is reachable. Voters apply them with a lag, and can crash or be
+ * partitioned.
  */
 @NullMarked
 package io.waystation.simulation.controller;

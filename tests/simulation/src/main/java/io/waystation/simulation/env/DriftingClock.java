@@ -2,7 +2,10 @@ package io.waystation.simulation.env;
 
 import io.waystation.spi.env.NodeClock;
 
-/** A machine's clocks: a little too fast or too slow, set now and then, stopped by a suspension. */
+/**
+ * The clocks of a simulated machine. The monotonic clock drifts and stops during a suspension, and
+ * the wall clock can jump.
+ */
 public final class DriftingClock implements NodeClock {
     private static final long START_MS = 1_700_000_000_000L;
     private static final long NS_PER_MS = 1_000_000;
@@ -11,12 +14,14 @@ public final class DriftingClock implements NodeClock {
     private final EventLoop loop;
     private final double speed;
     private final long offsetNs;
-    private long setMs;
+    private long wallOffsetMs;
     private long suspendedNs;
 
     /**
-     * @param driftPpm millionths of a second gained per second
-     * @param offsetNs of the monotonic clocks at the start
+     * Creates the clocks.
+     *
+     * @param driftPpm the drift in microseconds gained per second
+     * @param offsetNs the initial value of the monotonic and boot clocks
      */
     public DriftingClock(EventLoop loop, int driftPpm, long offsetNs) {
         this.loop = loop;
@@ -26,7 +31,7 @@ public final class DriftingClock implements NodeClock {
 
     @Override
     public long wallMs() {
-        return START_MS + setMs + loop.nowNs() / NS_PER_MS;
+        return START_MS + wallOffsetMs + loop.nowNs() / NS_PER_MS;
     }
 
     @Override
@@ -34,17 +39,22 @@ public final class DriftingClock implements NodeClock {
         return bootNs() - suspendedNs;
     }
 
-    /** As the monotonic clock, but goes on while the machine is suspended. */
+    /**
+     * Returns the boot clock, which is like the monotonic clock but keeps running while the machine
+     * is suspended.
+     */
     public long bootNs() {
         return offsetNs + (long) (loop.nowNs() * speed);
     }
 
-    /** Sets the wall clock forward or, when negative, back. */
+    /** Moves the wall clock forward, or backward if {@code ms} is negative. */
     public void jump(long ms) {
-        setMs += ms;
+        wallOffsetMs += ms;
     }
 
-    /** The machine is suspended for a while that is over now. */
+    /**
+     * Records a completed suspension of the machine, during which the monotonic clock was stopped.
+     */
     public void suspended(long ns) {
         suspendedNs += ns;
     }

@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * Runs events in the order of their virtual times, those of one time in the order they came, on the
- * caller's thread: the same calls make the same run.
+ * A deterministic event loop in virtual time. It runs events on the caller's thread in time order,
+ * and simultaneous events in submission order.
  */
 public final class EventLoop {
     private final PriorityQueue<Event> events =
@@ -22,13 +22,16 @@ public final class EventLoop {
         return nowNs;
     }
 
-    /** Runs a task when the delay is over. */
+    /** Schedules a task to run after the given delay. */
     public void after(long delayNs, Runnable task) {
         Check.that(delayNs >= 0, "negative delay %s", delayNs);
         events.add(new Event(nowNs + delayNs, count++, task));
     }
 
-    /** Runs all events up to a time, among them those that they make; then it is that time. */
+    /**
+     * Runs all events up to the given time, including those that they schedule, and then advances
+     * the clock to that time.
+     */
     public void runUntil(long timeNs) {
         while (!events.isEmpty() && events.element().timeNs() <= timeNs) {
             runNext();

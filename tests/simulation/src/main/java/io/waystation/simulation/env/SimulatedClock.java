@@ -2,13 +2,13 @@ package io.waystation.simulation.env;
 
 import io.waystation.spi.env.NodeClock;
 
-/** The event loop's time, and a wall clock that somebody sets now and then. */
+/** A clock that follows the event loop's virtual time and whose wall clock can jump. */
 public final class SimulatedClock implements NodeClock {
     private static final long START_MS = 1_700_000_000_000L;
     private static final long NS_PER_MS = 1_000_000;
 
     private final EventLoop loop;
-    private long setMs;
+    private long wallOffsetMs;
 
     public SimulatedClock(EventLoop loop) {
         this.loop = loop;
@@ -16,7 +16,7 @@ public final class SimulatedClock implements NodeClock {
 
     @Override
     public long wallMs() {
-        return START_MS + setMs + loop.nowNs() / NS_PER_MS;
+        return START_MS + wallOffsetMs + loop.nowNs() / NS_PER_MS;
     }
 
     @Override
@@ -24,8 +24,8 @@ public final class SimulatedClock implements NodeClock {
         return loop.nowNs();
     }
 
-    /** Sets the wall clock forward or, when negative, back. */
+    /** Moves the wall clock forward, or backward if {@code ms} is negative. */
     public void jump(long ms) {
-        setMs += ms;
+        wallOffsetMs += ms;
     }
 }

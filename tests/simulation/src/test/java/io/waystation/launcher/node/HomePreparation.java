@@ -5,7 +5,7 @@ import io.waystation.launcher.home.Home;
 
 import java.io.IOException;
 
-/** Gives tests of other packages the launcher's steps before the container starts. */
+/** Runs the launcher's steps that precede the container's start, for tests in other packages. */
 public final class HomePreparation {
     private HomePreparation() {}
 

@@ -31,23 +31,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A master, and what its slaves and the controller say to it. */
+/** Tests how a master handles messages from its slaves and decisions of the controller. */
 class MasterTest {
     private static final Map<String, String> SYNC = Map.of("strategy", "sync");
     private static final Map<String, String> ASYNC = Map.of("strategy", "async");
     private static final GroupOptions DEGRADE = new GroupOptions(2, BelowMinimum.DEGRADE, 1000);
 
     @Test
-    void isMasterWhenItsWholeLogIsOnEveryMemberOfTheSet() {
+    void becomesMasterOnceAllInSyncReplicasHaveItsLog() {
         ReplicaFixture master = master(new SyncStrategy(), GroupOptions.DEFAULT);
         master.decide(TERM_3, A, Set.of(A, B, C));
         assertEquals(3, master.log.bounds().lastIndex());
         assertEquals(TERM_3, master.log.bounds().lastTerm());
         master.follow(B, TERM_3);
-        assertEquals(List.of(), master.takeTold());
-        refuses(master);
+        assertEquals(List.of(), master.drainEvents());
+        assertRefusesWrites(master);
         master.follow(C, TERM_3);
-        assertEquals(List.of("committed 3", "master 0.0.3"), master.takeTold());
+        assertEquals(List.of("committed 3", "master 0.0.3"), master.drainEvents());
     }
 
     @Test
@@ -61,13 +61,13 @@ class MasterTest {
 
     private static boolean quarantinesTailOfTerm1(Term elected) {
         ReplicaFixture master = new ReplicaFixture(new SyncStrategy(), DEGRADE, TERM_1);
-        master.reach = new Reach(1L << 36, 1L << 37);
+        master.positionLimit = new Reach(1L << 36, 1L << 37);
         master.decide(elected, A, Set.of(A));
-        return master.takeTold().contains("kept 1 of 0.0.1");
+        return master.drainEvents().contains("kept 1 of 0.0.1");
     }
 
     @Test
-    void hasThoseRebuiltThatLackWhatItNoLongerKeeps() {
+    void requestsRebuildOfSlavesBehindLogStart() {
         ReplicaFixture master = master(new SyncStrategy(), GroupOptions.DEFAULT);
         master.log.reset(100, 0);
         master.decide(TERM_3, A, Set.of(A));
@@ -76,150 +76,156 @@ class MasterTest {
         assertEquals(new Rebuild(TERM_3, 7), master.sent.getLast());
         master.receive(B, new Hello(TERM_3, 8, 2, 50, TERM_1));
         assertEquals(new Rebuild(TERM_3, 8), master.sent.getLast());
-        master.pass(1_100);
+        master.advanceMs(1_100);
         master.receive(B, new Hello(TERM_3, 9, 2, 100, TERM_3));
         assertEquals(new Probe(TERM_3, 9, 100, TERM_3), master.sent.getLast());
     }
 
     @Test
-    void commitsWhatEveryMemberHasNotWhatTheMinimumHas() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void commitWaitsForAllInSyncReplicasNotOnlyTheMinimum() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);
         master.acknowledge(B, TERM_3);
-        assertEquals(List.of(), master.takeTold());
+        assertEquals(List.of(), master.drainEvents());
         master.acknowledge(C, TERM_3);
-        assertEquals(List.of("committed 4"), master.takeTold());
+        assertEquals(List.of("committed 4"), master.drainEvents());
     }
 
     @Test
-    void waitsForTheControllerBeforeItGoesOnWithoutASlave() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void waitsForControllerBeforeCommittingWithoutSlave() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);
         master.acknowledge(B, TERM_3);
         master.replica.disconnected(C);
-        assertEquals(List.of("asks for [a, b]"), master.takeTold());
-        master.pass(200);
-        assertFalse(master.takeTold().contains("committed 4"));
+        assertEquals(List.of("asks for [a, b]"), master.drainEvents());
+        master.advanceMs(200);
+        assertFalse(master.drainEvents().contains("committed 4"));
         master.decide(TERM_3, A, Set.of(A, B));
-        assertEquals(List.of("committed 4"), master.takeTold());
+        assertEquals(List.of("committed 4"), master.drainEvents());
     }
 
     @Test
-    void leavesBehindWhoHoldsTheCommitBack() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void removesLaggingSlaveFromInSyncSet() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);
         master.acknowledge(B, TERM_3);
-        master.pass(900);
-        assertEquals(List.of(), master.takeTold());
-        master.pass(200);
-        assertEquals("asks for [a, b]", master.takeTold().getFirst());
+        master.advanceMs(900);
+        assertEquals(List.of(), master.drainEvents());
+        master.advanceMs(200);
+        assertEquals("asks for [a, b]", master.drainEvents().getFirst());
     }
 
-    /** Nothing gets to it, and what it asks for would arrive all the same. */
+    /**
+     * A partitioned master receives nothing, but its request to shrink the in-sync set could still
+     * reach the controller.
+     */
     @Test
-    void leavesTheSetAsItIsWhileItHasNoLease() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void doesNotShrinkInSyncSetWithoutLease() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);
         master.holdsLease = false;
-        master.pass(5_000);
-        assertEquals(List.of("doubt"), master.takeTold());
+        master.advanceMs(5_000);
+        assertEquals(List.of("doubt"), master.drainEvents());
         master.holdsLease = true;
-        master.pass(100);
-        assertEquals("asks for [a]", master.takeTold().getFirst());
+        master.advanceMs(100);
+        assertEquals("asks for [a]", master.drainEvents().getFirst());
     }
 
     @Test
-    void refusesWritesAndTakesItsPromisesBackBelowTheMinimum() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void refusesWritesAndFailsInFlightSendsBelowMinInSync() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);
-        leaveAlone(master);
-        assertEquals(List.of("doubt", "committed 4"), master.takeTold());
-        refuses(master);
+        removeBothSlaves(master);
+        assertEquals(List.of("doubt", "committed 4"), master.drainEvents());
+        assertRefusesWrites(master);
     }
 
     @Test
-    void obeysOptionsFromTheDecisionOnThatBringsThem() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void appliesOptionsOfEachNewDecision() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.replica.disconnected(C);
         master.decide(TERM_3, A, Set.of(A, B));
         master.propose(TERM_3);
-        master.takeTold();
+        master.drainEvents();
         master.decide(TERM_3, A, Set.of(A, B), Map.of("minInSync", "3"));
-        assertEquals(List.of("doubt"), master.takeTold(), "what is under way is not as promised");
-        refuses(master);
+        assertEquals(
+                List.of("doubt"),
+                master.drainEvents(),
+                "in-flight sends do not meet the new minimum");
+        assertRefusesWrites(master);
         master.decide(TERM_3, A, Set.of(A, B), Map.of("belowMinimum", "degrade"));
         master.propose(TERM_3);
         master.decide(TERM_3, A, Set.of(A, B));
         master.propose(TERM_3);
         master.acknowledge(B, TERM_3);
-        assertEquals(List.of("committed 6"), master.takeTold());
+        assertEquals(List.of("committed 6"), master.drainEvents());
     }
 
     @Test
-    void obeysTheOptionsOfItsElectionAndWaitsAsLongAsTheySay() {
+    void appliesLagLimitFromElectionDecision() {
         ReplicaFixture master = master(new SyncStrategy(), GroupOptions.DEFAULT);
         master.decide(TERM_3, A, Set.of(A, B, C), Map.of("inSyncLagMs", "200"));
         master.follow(B, TERM_3);
         master.follow(C, TERM_3);
         master.propose(TERM_3);
         master.acknowledge(B, TERM_3);
-        master.takeTold();
-        master.pass(150);
-        assertEquals(List.of(), master.takeTold());
-        master.pass(150);
-        assertEquals("asks for [a, b]", master.takeTold().getFirst());
+        master.drainEvents();
+        master.advanceMs(150);
+        assertEquals(List.of(), master.drainEvents());
+        master.advanceMs(150);
+        assertEquals("asks for [a, b]", master.drainEvents().getFirst());
     }
 
     @Test
-    void goesOnAloneWhenItMayAndHoldsItsLease() {
-        ReplicaFixture master = ruling(new SyncStrategy(), DEGRADE);
-        leaveAlone(master);
+    void degradesToSingleReplicaOnlyWithLease() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), DEGRADE);
+        removeBothSlaves(master);
         master.propose(TERM_3);
-        assertEquals(List.of("committed 4"), master.takeTold());
+        assertEquals(List.of("committed 4"), master.drainEvents());
         master.holdsLease = false;
-        refuses(master);
-        master.pass(100);
-        assertEquals(List.of("doubt"), master.takeTold());
+        assertRefusesWrites(master);
+        master.advanceMs(100);
+        assertEquals(List.of("doubt"), master.drainEvents());
     }
 
     @Test
-    void takesBackASlaveThatHasAllAndKeepsUp() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void addsCaughtUpSlaveToInSyncSet() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.decide(TERM_3, A, Set.of(A, B));
-        assertEquals(List.of("asks for [a, b, c]"), master.takeTold());
+        assertEquals(List.of("asks for [a, b, c]"), master.drainEvents());
         master.propose(TERM_3);
         master.acknowledge(B, TERM_3);
-        assertEquals(List.of(), master.takeTold(), "it needs the proposed set, too");
+        assertEquals(List.of(), master.drainEvents(), "it needs the proposed set, too");
         master.acknowledge(C, TERM_3);
-        assertEquals(List.of("committed 4"), master.takeTold());
+        assertEquals(List.of("committed 4"), master.drainEvents());
     }
 
     @Test
-    void takesNobodyBackInALifeThatTheControllerDoesNotKnow() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void doesNotAddSlaveWithUnregisteredIncarnation() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.replica.disconnected(C);
         master.decide(TERM_3, A, Set.of(A, B));
-        master.takeTold();
+        master.drainEvents();
         master.receive(C, new Hello(TERM_3, 7, 99, 3, TERM_3));
         master.receive(C, new Follow(TERM_3, 7, 3, 3));
         master.receive(C, new Ack(TERM_3, 7, 3));
-        master.pass(200);
-        assertEquals(List.of(), master.takeTold());
+        master.advanceMs(200);
+        assertEquals(List.of(), master.drainEvents());
     }
 
     @Test
     void countsNoAcknowledgementOfAnotherTermOrSession() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);
         master.acknowledge(B, TERM_3);
         master.acknowledge(C, TERM_2);
         master.receive(C, new Ack(TERM_3, 4711, 4));
-        assertEquals(List.of(), master.takeTold());
+        assertEquals(List.of(), master.drainEvents());
     }
 
     @Test
-    void refusesAnAcknowledgementOfWhatWasNeverSent() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void refusesAcknowledgementOfUnsentFrame() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         WaystationException refused =
                 assertThrows(
                         WaystationException.class,
@@ -228,8 +234,8 @@ class MasterTest {
     }
 
     @Test
-    void showsASlaveWhereTheLogsMayPart() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void probesSlaveAtPossibleDivergencePoint() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);
         master.receive(C, new Hello(TERM_3, 7, 3, 9, TERM_2));
         assertEquals(new Probe(TERM_3, 7, 2, TERM_2), master.sent.getLast());
@@ -238,127 +244,130 @@ class MasterTest {
     }
 
     @Test
-    void answersProducersBeforeTheCommitUnderAsync() {
-        ReplicaFixture master = ruling(new AsyncStrategy(), GroupOptions.DEFAULT);
+    void acknowledgesBeforeCommitUnderAsync() {
+        ReplicaFixture master = activeMaster(new AsyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);
         assertEquals(
-                List.of("acknowledged " + master.log.bounds().endPosition()), master.takeTold());
+                List.of("acknowledged " + master.log.bounds().endPosition()), master.drainEvents());
     }
 
     @Test
-    void answersEarlyUnderAsyncWhenAllIsCommittedThatWasProposedUnderSync() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void acknowledgesEarlyOnlyAfterSyncProposalsAreCommitted() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);
         master.decide(TERM_3, A, Set.of(A, B, C), ASYNC);
         master.propose(TERM_3);
-        assertEquals(List.of(), master.takeTold());
+        assertEquals(List.of(), master.drainEvents());
         master.receive(B, new Ack(TERM_3, B.hashCode(), 4));
         master.receive(C, new Ack(TERM_3, C.hashCode(), 4));
         String second = "acknowledged " + master.log.bounds().endPosition();
-        assertEquals(List.of("committed 4", second), master.takeTold());
+        assertEquals(List.of("committed 4", second), master.drainEvents());
         master.propose(TERM_3);
         String third = "acknowledged " + master.log.bounds().endPosition();
-        assertEquals(List.of(third), master.takeTold());
+        assertEquals(List.of(third), master.drainEvents());
     }
 
     @Test
-    void holdsWhatSyncHasPromisedUntilAsyncBegins() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void keepsSyncGuaranteeForProposalsBeforeSwitchToAsync() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);
         master.decide(TERM_3, A, Set.of(A, B, C), ASYNC);
         master.replica.disconnected(B);
         master.replica.disconnected(C);
-        master.takeTold();
+        master.drainEvents();
         master.decide(TERM_3, A, Set.of(A), ASYNC);
-        assertEquals("doubt", master.takeTold().getFirst(), "it commits with too few copies");
+        assertEquals("doubt", master.drainEvents().getFirst(), "it commits with too few copies");
         master.propose(TERM_3);
-        assertTrue(master.takeTold().getLast().startsWith("acknowledged"));
+        assertTrue(master.drainEvents().getLast().startsWith("acknowledged"));
     }
 
     @Test
-    void answersNobodyBeforeTheCommitWhenAsyncHasBecomeSync() {
-        ReplicaFixture master = ruling(new AsyncStrategy(), GroupOptions.DEFAULT);
+    void stopsAcknowledgingEarlyAfterSwitchToSync() {
+        ReplicaFixture master = activeMaster(new AsyncStrategy(), GroupOptions.DEFAULT);
         master.decide(TERM_3, A, Set.of(A, B, C), SYNC);
         master.propose(TERM_3);
         master.acknowledge(B, TERM_3);
-        assertEquals(List.of(), master.takeTold());
+        assertEquals(List.of(), master.drainEvents());
         master.acknowledge(C, TERM_3);
-        assertEquals(List.of("committed 4"), master.takeTold());
+        assertEquals(List.of("committed 4"), master.drainEvents());
     }
 
     @Test
-    void takesNoWritesWhenAsyncBecomesSyncWithTooFewInSync() {
-        ReplicaFixture master = ruling(new AsyncStrategy(), GroupOptions.DEFAULT);
-        leaveAlone(master);
+    void refusesWritesAfterSwitchToSyncBelowMinInSync() {
+        ReplicaFixture master = activeMaster(new AsyncStrategy(), GroupOptions.DEFAULT);
+        removeBothSlaves(master);
         master.propose(TERM_3);
-        master.takeTold();
+        master.drainEvents();
         master.decide(TERM_3, A, Set.of(A), SYNC);
-        assertEquals(List.of("doubt"), master.takeTold());
-        refuses(master);
+        assertEquals(List.of("doubt"), master.drainEvents());
+        assertRefusesWrites(master);
         master.decide(TERM_3, A, Set.of(A));
         master.propose(TERM_3);
-        assertTrue(master.takeTold().getLast().startsWith("acknowledged"));
+        assertTrue(master.drainEvents().getLast().startsWith("acknowledged"));
     }
 
     @Test
-    void answersNobodyUnderAsyncWithoutALease() {
-        ReplicaFixture master = ruling(new AsyncStrategy(), GroupOptions.DEFAULT);
+    void refusesWritesUnderAsyncWithoutLease() {
+        ReplicaFixture master = activeMaster(new AsyncStrategy(), GroupOptions.DEFAULT);
         master.holdsLease = false;
-        refuses(master);
-        master.pass(100);
-        assertEquals(List.of("doubt"), master.takeTold());
+        assertRefusesWrites(master);
+        master.advanceMs(100);
+        assertEquals(List.of("doubt"), master.drainEvents());
         master.holdsLease = true;
         master.propose(TERM_3);
-        assertTrue(master.takeTold().getFirst().startsWith("acknowledged"));
+        assertTrue(master.drainEvents().getFirst().startsWith("acknowledged"));
     }
 
     @Test
-    void saysUnderSyncThatItIsCutOff() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+    void failsInFlightSendsUnderSyncWhenPartitioned() {
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.holdsLease = false;
         master.propose(TERM_3);
-        master.pass(900);
-        assertEquals(List.of(), master.takeTold());
-        master.pass(300);
-        assertTrue(master.takeTold().contains("doubt"));
-        refuses(master);
+        master.advanceMs(900);
+        assertEquals(List.of(), master.drainEvents());
+        master.advanceMs(300);
+        assertTrue(master.drainEvents().contains("doubt"));
+        assertRefusesWrites(master);
     }
 
     @Test
     void stepsDownWhenAnotherIsElected() {
-        ReplicaFixture master = ruling(new SyncStrategy(), GroupOptions.DEFAULT);
+        ReplicaFixture master = activeMaster(new SyncStrategy(), GroupOptions.DEFAULT);
         master.propose(TERM_3);
         master.decide(TERM_3.next(), B, Set.of(A, B, C));
-        assertEquals(List.of("slave of null", "slave of b"), master.takeTold());
+        assertEquals(List.of("slave of null", "slave of b"), master.drainEvents());
         master.acknowledge(B, TERM_3);
         master.acknowledge(C, TERM_3);
-        assertEquals(List.of(), master.takeTold());
-        refuses(master);
+        assertEquals(List.of(), master.drainEvents());
+        assertRefusesWrites(master);
     }
 
     private static ReplicaFixture master(ReplicationStrategy strategy, GroupOptions options) {
         return new ReplicaFixture(strategy, options, TERM_1, TERM_2);
     }
 
-    /** Its log is committed; b and c follow and are in sync. */
-    private static ReplicaFixture ruling(ReplicationStrategy strategy, GroupOptions options) {
+    /** Returns a master whose log is committed and whose slaves b and c are in sync. */
+    private static ReplicaFixture activeMaster(ReplicationStrategy strategy, GroupOptions options) {
         ReplicaFixture master = master(strategy, options);
         master.decide(TERM_3, A, Set.of(A, B, C));
         master.follow(B, TERM_3);
         master.follow(C, TERM_3);
-        master.takeTold();
+        master.drainEvents();
         return master;
     }
 
-    /** Both slaves are gone, and the controller knows. */
-    private static void leaveAlone(ReplicaFixture master) {
+    /**
+     * Disconnects both slaves and applies the controller's decision that removes them from the
+     * in-sync set.
+     */
+    private static void removeBothSlaves(ReplicaFixture master) {
         master.replica.disconnected(B);
         master.replica.disconnected(C);
-        master.takeTold();
+        master.drainEvents();
         master.decide(TERM_3, A, Set.of(A));
     }
 
-    private static void refuses(ReplicaFixture master) {
+    private static void assertRefusesWrites(ReplicaFixture master) {
         long before = master.log.bounds().lastIndex();
         WaystationException refused =
                 assertThrows(WaystationException.class, () -> master.propose(TERM_3));

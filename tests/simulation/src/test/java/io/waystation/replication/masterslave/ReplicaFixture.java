@@ -38,7 +38,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** Replica a of a group of three; the test is the controller, the other replicas and the broker. */
+/**
+ * Runs replica a of a three-member group. The test acts as the controller, the other replicas and
+ * the broker.
+ */
 final class ReplicaFixture implements Mastership, ReplicaListener {
     static final GroupName GROUP = new GroupName("g");
     static final NodeId A = new NodeId("a");
@@ -49,15 +52,15 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
     static final Term TERM_3 = Term.of(0, 0, 3);
     private static final long MS = 1_000_000;
 
-    /** What the replica said to the broker, the controller and in quarantine. */
-    final List<String> told = new ArrayList<>();
+    /** The replica's calls to the broker, the controller and the quarantine, in order. */
+    final List<String> events = new ArrayList<>();
 
     final List<Message> sent = new ArrayList<>();
     final MessageLog log;
     final Replica replica;
     boolean hasRoomInQuarantine = true;
     boolean holdsLease = true;
-    Reach reach = Reach.ANY;
+    Reach positionLimit = Reach.ANY;
     private final EventLoop loop = new EventLoop();
     private final SimulatedClock clock = new SimulatedClock(loop);
     private final BatchBuilder builder = new BatchBuilder(1024);
@@ -65,7 +68,9 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
     private long version;
 
     /**
-     * @param terms of the frames in its log, none of which is a record
+     * Starts a replica whose log contains only no-op frames.
+     *
+     * @param terms the term of each initial frame
      */
     ReplicaFixture(ReplicationStrategy strategy, GroupOptions options, Term... terms) {
         SimulatedStores stores =
@@ -86,18 +91,19 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
                                 environment.executor("g", 100),
                                 log,
                                 true,
-                                new ReplicaPorts(options, this::send, this, new Tails()),
+                                new ReplicaPorts(
+                                        options, this::send, this, new RecordingQuarantine()),
                                 this));
         replica.start();
-        pass(1);
-        told.clear();
+        advanceMs(1);
+        events.clear();
     }
 
     static LogFrame frame(long index, Term term) {
         return new LogFrame(index, term, FrameKind.NO_OP, ByteBuffer.allocate(0));
     }
 
-    void pass(long ms) {
+    void advanceMs(long ms) {
         loop.runUntil(loop.nowNs() + ms * MS);
     }
 
@@ -117,27 +123,27 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
                         Map.of(A, 1L, B, 2L, C, 3L),
                         options,
                         Era.FIRST,
-                        reach));
-        pass(1);
+                        positionLimit));
+        advanceMs(1);
     }
 
     void receive(NodeId from, Message message) {
         replica.receive(from, message.encode());
-        pass(1);
+        advanceMs(1);
     }
 
     void propose(Term term) {
         builder.begin(log.bounds().endPosition(), 1);
         replica.propose(term, builder.finish());
-        pass(1);
+        advanceMs(1);
     }
 
-    /** The session of what was sent last. */
+    /** Returns the session id of the last message that the replica sent. */
     long session() {
         return sent.getLast().session();
     }
 
-    /** A slave follows this master from the end of its log on. */
+    /** Simulates a slave that connects to this master and acknowledges its entire log. */
     void follow(NodeId slave, Term term) {
         long session = slave.hashCode();
         long last = log.bounds().lastIndex();
@@ -150,10 +156,10 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
         receive(slave, new Message.Ack(term, slave.hashCode(), log.bounds().lastIndex()));
     }
 
-    List<String> takeTold() {
-        List<String> taken = List.copyOf(told);
-        told.clear();
-        return taken;
+    List<String> drainEvents() {
+        List<String> drained = List.copyOf(events);
+        events.clear();
+        return drained;
     }
 
     private boolean send(NodeId to, ByteBuffer message) {
@@ -161,19 +167,19 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
         return true;
     }
 
-    private final class Tails implements Quarantine {
+    private final class RecordingQuarantine implements Quarantine {
         @Override
         public void keep(Term term, Iterable<LogFrame> tail) {
             if (!hasRoomInQuarantine) {
                 throw new WaystationException(Category.RETRY, "no room");
             }
-            tail.forEach(frame -> told.add("kept " + frame.index() + " of " + frame.term()));
+            tail.forEach(frame -> events.add("kept " + frame.index() + " of " + frame.term()));
         }
 
         @Override
         public void keepUnacknowledged(Term term, Iterable<LogFrame> tail) {
             keep(term, tail);
-            told.add("never acknowledged");
+            events.add("never acknowledged");
         }
     }
 
@@ -184,7 +190,7 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
 
     @Override
     public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
-        told.add("asks for " + inSync);
+        events.add("asks for " + inSync);
     }
 
     @Override
@@ -194,32 +200,32 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
 
     @Override
     public void leave() {
-        told.add("leaves");
+        events.add("leaves");
     }
 
     @Override
     public void onCommitted(long index) {
-        told.add("committed " + index);
+        events.add("committed " + index);
     }
 
     @Override
     public void onAcknowledged(long position) {
-        told.add("acknowledged " + position);
+        events.add("acknowledged " + position);
     }
 
     @Override
-    public void onDoubt(String why) {
-        told.add("doubt");
+    public void onDoubt(String reason) {
+        events.add("doubt");
     }
 
     @Override
     public void onMaster(Term term) {
-        told.add("master " + term);
+        events.add("master " + term);
     }
 
     @Override
     public void onSlave(Term term, @Nullable NodeId master) {
-        told.add("slave of " + master);
+        events.add("slave of " + master);
     }
 
     @Override
@@ -229,16 +235,16 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
 
     @Override
     public void onRebuild(NodeId from) {
-        told.add("to be rebuilt from " + from);
+        events.add("to be rebuilt from " + from);
     }
 
     @Override
     public void onInSync(Set<NodeId> inSync) {
-        told.add("in sync " + inSync);
+        events.add("in sync " + inSync);
     }
 
     @Override
     public void onFailure(WaystationException cause) {
-        told.add("failed: " + cause.getMessage());
+        events.add("failed: " + cause.getMessage());
     }
 }

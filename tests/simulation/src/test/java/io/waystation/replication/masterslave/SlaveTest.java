@@ -25,23 +25,23 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Set;
 
-/** A slave, and what its master says to it. */
+/** Tests how a slave handles messages from its master. */
 class SlaveTest {
     private final ReplicaFixture replica =
             new ReplicaFixture(
                     new SyncStrategy(), GroupOptions.DEFAULT, TERM_1, TERM_1, TERM_2, TERM_2);
 
     @Test
-    void doesNothingBeforeTheControllerKnowsIt() {
+    void ignoresMessagesBeforeFirstDecision() {
         replica.receive(B, new Append(TERM_3, 0, 4, 4, List.of()));
-        replica.pass(1000);
+        replica.advanceMs(1000);
         assertEquals(List.of(), replica.sent);
-        assertEquals(List.of(), replica.takeTold());
+        assertEquals(List.of(), replica.drainEvents());
         assertEquals(4, replica.log.bounds().lastIndex());
     }
 
     @Test
-    void findsThePointWhereTheLogsPartAndKeepsWhatItCutsOff() {
+    void findsDivergencePointAndQuarantinesTruncatedTail() {
         replica.decide(TERM_3, B, Set.of(B));
         assertEquals(new Hello(TERM_3, replica.session(), 1, 4, TERM_2), replica.sent.getLast());
         replica.receive(B, new Probe(TERM_3, replica.session(), 3, TERM_1));
@@ -51,36 +51,36 @@ class SlaveTest {
         assertEquals(new Follow(TERM_3, replica.session(), 2, 2), replica.sent.getLast());
         assertEquals(2, replica.log.bounds().lastIndex());
         assertEquals(
-                List.of("slave of b", "kept 3 of 0.0.2", "kept 4 of 0.0.2"), replica.takeTold());
+                List.of("slave of b", "kept 3 of 0.0.2", "kept 4 of 0.0.2"), replica.drainEvents());
     }
 
     @Test
-    void cutsNothingThatItCannotKeep() {
+    void doesNotTruncateWhileQuarantineIsFull() {
         replica.hasRoomInQuarantine = false;
         replica.decide(TERM_3, B, Set.of(B));
         replica.receive(B, new Probe(TERM_3, replica.session(), 2, TERM_1));
         assertEquals(4, replica.log.bounds().lastIndex());
         replica.hasRoomInQuarantine = true;
         long before = replica.session();
-        replica.pass(1000);
-        assertNotEquals(before, replica.session(), "it begins anew");
+        replica.advanceMs(1000);
+        assertNotEquals(before, replica.session(), "a new session starts");
         replica.receive(B, new Probe(TERM_3, replica.session(), 2, TERM_1));
         assertEquals(2, replica.log.bounds().lastIndex());
     }
 
     @Test
-    void callsCommittedWhatTheMasterDoesAndItHasItself() {
-        following();
+    void capsMasterCommitIndexAtOwnLogEnd() {
+        followMaster();
         append(4, 9, frame(5, TERM_3), frame(6, TERM_3));
-        assertEquals(List.of("committed 6"), replica.takeTold());
+        assertEquals(List.of("committed 6"), replica.drainEvents());
         assertEquals(new Ack(TERM_3, replica.session(), 6), replica.sent.getLast());
         append(6, 6);
         assertEquals(6, replica.log.bounds().lastIndex());
     }
 
     @Test
-    void asksAnewAfterAGap() {
-        following();
+    void startsNewSessionAfterGap() {
+        followMaster();
         long before = replica.session();
         append(5, 9, frame(6, TERM_3));
         assertEquals(4, replica.log.bounds().lastIndex());
@@ -89,28 +89,28 @@ class SlaveTest {
     }
 
     @Test
-    void takesNothingOfAnotherTermSessionOrNode() {
-        following();
+    void ignoresAppendsFromOtherTermSessionOrNode() {
+        followMaster();
         long session = replica.session();
         replica.receive(B, new Append(TERM_2, session, 4, 9, List.of(frame(5, TERM_2))));
         replica.receive(B, new Append(TERM_3, session + 1, 4, 9, List.of(frame(5, TERM_3))));
         replica.receive(C, new Append(TERM_3, session, 4, 9, List.of(frame(5, TERM_3))));
         assertEquals(4, replica.log.bounds().lastIndex());
-        assertEquals(List.of(), replica.takeTold());
+        assertEquals(List.of(), replica.drainEvents());
     }
 
     @Test
-    void leavesAMasterThatIsDeposedAndHeedsNoOlderDecision() {
-        following();
+    void ignoresAppendsFromDeposedMaster() {
+        followMaster();
         replica.decide(TERM_3.next(), C, Set.of(A, C));
         append(4, 9, frame(5, TERM_3));
         assertEquals(4, replica.log.bounds().lastIndex());
-        assertEquals(List.of("slave of c"), replica.takeTold());
+        assertEquals(List.of("slave of c"), replica.drainEvents());
     }
 
     @Test
-    void beginsOnceMoreWhenItsConnectionIsGone() {
-        following();
+    void startsNewSessionWhenMasterDisconnects() {
+        followMaster();
         long before = replica.session();
         replica.replica.disconnected(C);
         assertEquals(before, replica.session());
@@ -119,36 +119,36 @@ class SlaveTest {
     }
 
     @Test
-    void saysNothingMoreWhenItIsClosed() {
-        following();
+    void sendsNothingAfterClose() {
+        followMaster();
         replica.replica.close();
-        assertEquals(List.of("leaves"), replica.takeTold());
+        assertEquals(List.of("leaves"), replica.drainEvents());
         int sent = replica.sent.size();
         append(4, 9, frame(5, TERM_3));
-        replica.pass(2000);
+        replica.advanceMs(2000);
         assertEquals(sent, replica.sent.size());
-        assertEquals(List.of(), replica.takeTold());
+        assertEquals(List.of(), replica.drainEvents());
     }
 
     @Test
-    void saysThatItHasToBeRebuiltAsLongAsTheMasterDoes() {
+    void reportsRebuildRequestOfCurrentMasterAndRetries() {
         replica.decide(TERM_3, B, Set.of(B));
-        replica.takeTold();
+        replica.drainEvents();
         replica.receive(B, new Rebuild(TERM_3, replica.session() + 1));
         replica.receive(C, new Rebuild(TERM_3, replica.session()));
-        assertEquals(List.of(), replica.takeTold());
+        assertEquals(List.of(), replica.drainEvents());
         replica.receive(B, new Rebuild(TERM_3, replica.session()));
-        assertEquals(List.of("to be rebuilt from b"), replica.takeTold());
+        assertEquals(List.of("to be rebuilt from b"), replica.drainEvents());
         long before = replica.session();
-        replica.pass(1000);
-        assertNotEquals(before, replica.session(), "it asks again");
-        assertEquals(4, replica.log.bounds().lastIndex(), "nothing is cut");
+        replica.advanceMs(1000);
+        assertNotEquals(before, replica.session(), "the slave retries");
+        assertEquals(4, replica.log.bounds().lastIndex(), "nothing is truncated");
     }
 
-    private void following() {
+    private void followMaster() {
         replica.decide(TERM_3, B, Set.of(A, B));
         replica.receive(B, new Probe(TERM_3, replica.session(), 4, TERM_2));
-        replica.takeTold();
+        replica.drainEvents();
     }
 
     private void append(long previous, long committed, LogFrame... frames) {

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import java.util.Map;
 import java.util.Set;
 
-/** A tail counts as never acknowledged only if every part of the proof holds. */
+/**
+ * Tests that a truncated log tail is marked as never acknowledged only if the election was provably
+ * lossless and the tail is from the previous term.
+ */
 class SuccessionTest {
     private static final GroupDecision BEFORE = decision(1, TERM_2, "sync", A, B);
     private static final GroupDecision ELECTED = decision(2, TERM_3, "sync", A, B);
@@ -61,8 +64,8 @@ class SuccessionTest {
                 new ReplicaFixture(strategy, GroupOptions.DEFAULT, TERM_1, first, last);
         slave.decide(TERM_3, B, Set.of(B));
         slave.receive(B, new Probe(TERM_3, slave.session(), 1, TERM_1, isLossless));
-        assertTrue(slave.told.contains("kept 3 of " + last), "the tail is kept in any case");
-        return slave.told.contains("never acknowledged");
+        assertTrue(slave.events.contains("kept 3 of " + last), "the tail is kept in any case");
+        return slave.events.contains("never acknowledged");
     }
 
     private static boolean isLossless(boolean isVerified, GroupDecision... decisions) {

@@ -1,4 +1,4 @@
-/** Single replicas of the strategies, spoken to by the test. */
+/** Tests of a single replica of the master-slave strategies, driven by scripted messages. */
 @NullMarked
 package io.waystation.replication.masterslave;
 

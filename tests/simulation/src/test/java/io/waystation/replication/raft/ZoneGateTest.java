@@ -122,9 +122,9 @@ class ZoneGateTest {
 
     private List<String> eventsAfter(long ms) {
         loop.runUntil(loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(ms));
-        List<String> taken = List.copyOf(events);
+        List<String> drained = List.copyOf(events);
         events.clear();
-        return taken;
+        return drained;
     }
 
     private ReplicaContext context() {
@@ -150,7 +150,7 @@ class ZoneGateTest {
         }
 
         @Override
-        public void onDoubt(String why) {
+        public void onDoubt(String reason) {
             events.add("doubt");
         }
 

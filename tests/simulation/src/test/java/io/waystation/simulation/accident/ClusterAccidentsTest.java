@@ -9,7 +9,10 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Scenarios in one cluster that the generator has found to fail, checked by {@link Invariants}. */
+/**
+ * Regression tests for single-cluster failure scenarios that the generator found. {@link
+ * Invariants} checks each run.
+ */
 @Tag("full")
 @Tag("recovery")
 final class ClusterAccidentsTest {
@@ -44,7 +47,10 @@ final class ClusterAccidentsTest {
     }
 
     /**
-     * @param event must occur, which shows that the accident had the intended effect
+     * Runs a scenario.
+     *
+     * @param event text that must occur in the event log, to show that the fault had the intended
+     *     effect
      */
     private void run(String name, String event, String scenario) throws IOException {
         try (ScenarioRunner runner = new ScenarioRunner(directory)) {

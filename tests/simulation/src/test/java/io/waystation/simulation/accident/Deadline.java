@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
-/** A limit for waiting. */
+/** A deadline on the {@link System#nanoTime} clock. */
 record Deadline(long atNs) {
-    /** For what must happen. Only a failing run waits this long. */
+    /** The timeout for conditions that must become true. Only a failing run waits this long. */
     static final Duration LIMIT = Duration.ofSeconds(Long.getLong("waystation.waitS", 180));
 
     private static final Duration POLL = Duration.ofMillis(200);
@@ -19,7 +19,7 @@ record Deadline(long atNs) {
         return System.nanoTime() - atNs > 0;
     }
 
-    /** Returns whether a condition was met in time. */
+    /** Polls a condition and returns whether it was met before the deadline. */
     boolean await(Callable<Boolean> condition) throws Exception {
         while (!condition.call()) {
             if (hasPassed()) {

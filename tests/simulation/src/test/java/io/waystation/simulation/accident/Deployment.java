@@ -21,7 +21,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The nodes of a {@link Layout} and the network between them. One thread changes it. */
+/**
+ * The nodes of a {@link Layout} and the network between them. Only one thread may modify a
+ * deployment.
+ */
 final class Deployment implements AutoCloseable {
     static final String GROUP = "g1";
 
@@ -56,10 +59,12 @@ final class Deployment implements AutoCloseable {
     private final Map<String, Integer> firstPorts = new HashMap<>();
     private final Map<String, EmbeddedNode> nodes = new HashMap<>();
     private final Map<Link, TcpRelay> relays = new HashMap<>();
-    private final Set<Link> cutSites = new HashSet<>();
+    private final Set<Link> partitionedSites = new HashSet<>();
 
     /**
-     * @param idSuffix keeps node ids unique in the process, as SOFAJRaft requires
+     * Creates the nodes without starting them.
+     *
+     * @param idSuffix a suffix that keeps node ids unique in the process, as SOFAJRaft requires
      */
     Deployment(
             Layout layout,
@@ -90,7 +95,10 @@ final class Deployment implements AutoCloseable {
         }
     }
 
-    /** Makes the settings of a grown cluster name all nodes, as a restore requires. */
+    /**
+     * Rewrites the settings of a cluster that grew from one node so that they list all nodes, as a
+     * restore requires.
+     */
     void listAllNodes() throws IOException {
         if (layout.shape() == Layout.Shape.GROWN) {
             for (String name : layout.nodes()) {
@@ -112,7 +120,7 @@ final class Deployment implements AutoCloseable {
         List<String> members = layout.nodes(Layout.siteOf(node));
         List<String> known = members;
         if (hasJoined) {
-            // What the commands setup and join write.
+            // These are the settings that the setup and join commands write.
             members = members.subList(0, 1);
             known = Stream.of(members.getFirst(), node).distinct().toList();
             settings.put("broker.minInSync", "1");
@@ -189,7 +197,9 @@ final class Deployment implements AutoCloseable {
         return names.stream().filter(name -> node(name).isRunning()).toList();
     }
 
-    /** Starts a node unless it is running, or returns the message with which it refuses. */
+    /**
+     * Starts a node unless it is running. Returns the error message if the node refuses to start.
+     */
     Optional<String> start(String name, Duration brokerDelay) throws Exception {
         if (node(name).isRunning()) {
             return Optional.empty();
@@ -213,30 +223,32 @@ final class Deployment implements AutoCloseable {
         }
         relays.forEach(
                 (link, relay) -> {
-                    if ((names.contains(link.from) || names.contains(link.to)) && !isCut(link)) {
+                    if ((names.contains(link.from) || names.contains(link.to))
+                            && !isPartitioned(link)) {
                         relay.reset();
                         relay.pass();
                     }
                 });
     }
 
-    /** Cuts the link between two nodes of a cluster, or between two of the sites a, b and w. */
-    void cut(String first, String second) {
+    /** Partitions two nodes of a cluster from each other, or two of the sites a, b and w. */
+    void partition(String first, String second) {
         if (Layout.siteOf(first).equals(Layout.siteOf(second))) {
             partitions.cut(node(first).id(), node(second).id());
             return;
         }
-        cutSites.addAll(List.of(new Link(first, second), new Link(second, first)));
+        partitionedSites.addAll(List.of(new Link(first, second), new Link(second, first)));
         relays.forEach(
                 (link, relay) -> {
-                    if (isCut(link)) {
+                    if (isPartitioned(link)) {
                         block(relay);
                     }
                 });
     }
 
-    private boolean isCut(Link link) {
-        return cutSites.contains(new Link(Layout.siteOf(link.from), Layout.siteOf(link.to)));
+    private boolean isPartitioned(Link link) {
+        return partitionedSites.contains(
+                new Link(Layout.siteOf(link.from), Layout.siteOf(link.to)));
     }
 
     private static void block(TcpRelay relay) {
@@ -244,10 +256,10 @@ final class Deployment implements AutoCloseable {
         relay.reset();
     }
 
-    /** Repairs all links and ends all stalls. */
+    /** Restores all network links and resumes all stalled disks. */
     void heal() {
         partitions.heal();
-        cutSites.clear();
+        partitionedSites.clear();
         relays.values().forEach(TcpRelay::pass);
         nodes.values().forEach(EmbeddedNode::resumeDisk);
     }

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Changes the disks of nodes, and tells the ledger which messages lost their last copy. */
+/**
+ * Injects disk faults into nodes, and records in the ledger which messages lost their last copy.
+ */
 final class DiskAccidents {
     private final Deployment deployment;
     private final MessageLedger ledger;
@@ -23,7 +25,9 @@ final class DiskAccidents {
     private final Transcript transcript;
     private final Map<String, List<DiskImage>> snapshots = new HashMap<>();
 
-    /** Until it is repaired, a damaged disk does not count as a surviving copy. */
+    /**
+     * The nodes with a damaged disk, which does not count as a surviving copy until it is repaired.
+     */
     private final Set<String> damaged = new HashSet<>();
 
     DiskAccidents(
@@ -99,7 +103,10 @@ final class DiskAccidents {
         destroy(List.of(node), () -> image.writeTo(data(node)));
     }
 
-    /** Only what these disks held is excused: an earlier loss remains the product's. */
+    /**
+     * Kills the nodes and applies a destructive change. Only messages whose last copy this change
+     * removes are exempt from the loss check, so earlier losses still fail the test.
+     */
     private void destroy(List<String> nodes, Executable change) throws Throwable {
         deployment.kill(nodes);
         BitSet lost = new BitSet();

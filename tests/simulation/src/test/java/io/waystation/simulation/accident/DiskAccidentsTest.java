@@ -31,7 +31,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Disk accidents from which three whole nodes under load must recover without an operator. */
+/**
+ * Tests that a cluster of three embedded nodes under load recovers from disk faults without an
+ * operator.
+ */
 @Tag("full")
 @Tag("recovery")
 final class DiskAccidentsTest {
@@ -86,7 +89,7 @@ final class DiskAccidentsTest {
         long seen = api.get("/configuration").path("revision").asLong();
         api.post("/configuration", Map.of("changes", change, "seen", seen));
         Path database = cluster.node("n1").data().resolve("controller/controller.mv.db");
-        // A value follows its length.
+        // The database stores each value after its length byte.
         await("the setting on n1's disk", () -> read(database).contains("\3" + "720"));
         stopAll();
         Files.writeString(
@@ -167,7 +170,10 @@ final class DiskAccidentsTest {
         new Invariants(cluster, ledger, transcript).checkNothingIsLost();
     }
 
-    /** Returns the result of {@code cluster check}, or no fields while there is no leader. */
+    /**
+     * Returns the result of {@code cluster check}, or a missing node while the controller has no
+     * leader.
+     */
     private JsonNode check(String node) {
         try {
             return cluster.node(node).api().get("/cluster/check");
@@ -180,7 +186,7 @@ final class DiskAccidentsTest {
         return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
     }
 
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        assertTrue(Deadline.after(Deadline.LIMIT).await(condition), "timed out: " + what);
+    private static void await(String description, Callable<Boolean> condition) throws Exception {
+        assertTrue(Deadline.after(Deadline.LIMIT).await(condition), "timed out: " + description);
     }
 }

@@ -38,7 +38,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What a hand-over, a failover and a recovery leave in the quarantine of whole nodes. */
+/**
+ * Tests which log tails are quarantined after a hand-over, a failover and a recovery, using
+ * embedded nodes.
+ */
 @Tag("full")
 @Tag("recovery")
 final class FailoverTailTest {
@@ -62,7 +65,7 @@ final class FailoverTailTest {
                 master = next;
             }
             assertEquals("[]", cluster.node("n1").api().get("/quarantine").toString());
-            // Both mean that the message was not stored.
+            // Both codes mean that the message was not stored.
             codes.removeAll(Set.of(ResponseCode.SERVICE_NOT_AVAILABLE, ResponseCode.SYSTEM_BUSY));
             assertEquals(Set.of(ResponseCode.SUCCESS), codes);
         }
@@ -70,13 +73,13 @@ final class FailoverTailTest {
 
     private static void handOverUnderLoad(
             Deployment cluster, String from, String to, Set<Integer> codes) throws Exception {
-        AtomicBoolean isOver = new AtomicBoolean();
+        AtomicBoolean isStopped = new AtomicBoolean();
         AtomicInteger sent = new AtomicInteger();
         try (RawClient client = new RawClient(cluster.brokerAddress(from), TIMEOUT_MS);
                 ExecutorService threads = Executors.newFixedThreadPool(SENDERS)) {
             Callable<Boolean> sender =
                     () -> {
-                        while (!isOver.get()) {
+                        while (!isStopped.get()) {
                             codes.add(client.send(TOPIC, from + sent.incrementAndGet()).code());
                         }
                         return true;
@@ -93,7 +96,7 @@ final class FailoverTailTest {
                                 "/broker-groups/" + GROUP + "/hand-over",
                                 Map.of("to", cluster.node(to).id().value()));
             } finally {
-                isOver.set(true);
+                isStopped.set(true);
             }
             for (Future<Boolean> each : senders) {
                 assertTrue(each.get());
@@ -122,7 +125,8 @@ final class FailoverTailTest {
             assertEquals(1, entries.path(0).path("messages").asLong());
             assertEquals(detail, entries.path(0).path("detail").asText());
 
-            // With a retained store beside it, the alarm's count shows whether the tail counts.
+            // A second quarantined entry ensures that the alarm is raised, so its count shows
+            // whether the tail is included.
             cluster.node(master).stop();
             Path groups = cluster.node(master).data().resolve("groups");
             Files.createDirectories(groups.resolve("old.damaged-1/state"));
@@ -144,7 +148,8 @@ final class FailoverTailTest {
             List<String> survivors = NODES.stream().filter(node -> !node.equals(lost)).toList();
             try (RawClient client = new RawClient(cluster.brokerAddress(lost), TIMEOUT_MS)) {
                 assertEquals(ResponseCode.SUCCESS, client.send(TOPIC, "last").code());
-                // The slaves would learn of the commit with the master's next heartbeat.
+                // The nodes are killed before the master's next heartbeat can notify the slaves of
+                // the commit.
                 cluster.kill(NODES);
             }
             String first = survivors.getFirst();
@@ -183,7 +188,7 @@ final class FailoverTailTest {
                 new Transcript());
     }
 
-    /** Returns the master. */
+    /** Starts all nodes, waits until they are in sync, and returns the master's name. */
     private static String start(Deployment cluster) throws Exception {
         for (String node : NODES) {
             assertEquals(Optional.empty(), cluster.start(node, Duration.ZERO));

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Damage to one file of a stopped node. The seed selects the file and the place. */
+/** Corrupts one file of a stopped node. The seed selects the file and the byte position. */
 record FileDamage(Target target, Effect effect, int seed) {
     private static final int PAGE_BYTES = 4_096;
 
@@ -31,7 +31,8 @@ record FileDamage(Target target, Effect effect, int seed) {
 
         static Target of(String path) {
             if (path.endsWith("lock.mdb")) {
-                // LMDB rewrites its lock files, so they would waste half of the store's accidents.
+                // LMDB rewrites its lock files, so damaging them would waste half of the faults
+                // aimed at the store.
                 return OTHER;
             }
             return Stream.of(values())
@@ -48,7 +49,7 @@ record FileDamage(Target target, Effect effect, int seed) {
         DELETE
     }
 
-    /** Damages a byte that is in use, and returns a description. */
+    /** Damages the file at a non-zero byte and returns a description of the location. */
     String apply(Path data) throws IOException {
         List<String> all =
                 DiskImage.of(data).files().entrySet().stream()

@@ -40,7 +40,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Whole nodes with a wrong clock, a wrong cluster id or no data. */
+/** Tests embedded nodes that have a wrong clock, a wrong cluster id or no data. */
 @Tag("full")
 @Tag("recovery")
 final class IdentityAccidentsTest {
@@ -69,7 +69,8 @@ final class IdentityAccidentsTest {
             start(cluster, List.of("n2"));
             await(() -> becomesMaster(skewed));
 
-            // Timers fire in the order of their times, so this one would follow the others.
+            // Timers fire in due-time order, so any timer that fired early would arrive before this
+            // one.
             await(() -> isAcknowledged(Message.of(TOPIC, "soon").withDelayLevel(1)));
             await(() -> read().contains("soon"));
             assertEquals(Set.of("first", "soon"), read());
@@ -84,7 +85,7 @@ final class IdentityAccidentsTest {
     }
 
     @Test
-    void idThatTheSecondReleaseLeftDifferentFollowsTheController() throws Exception {
+    void divergentClusterIdFromSecondReleaseAdoptsControllersId() throws Exception {
         try (Deployment cluster = deploy("CLUSTER sync")) {
             start(cluster, NODES);
             await(() -> isAcknowledged(Message.of(TOPIC, "first")));
@@ -107,7 +108,7 @@ final class IdentityAccidentsTest {
         }
     }
 
-    /** Its settings name it as the only voter and the only replica. */
+    /** The first node's settings name it as the only voter and the only replica. */
     @ParameterizedTest
     @ValueSource(strings = {"sync", "raft"})
     void resetFirstNodeAcknowledgesNothingUntilItMayCreateACluster(String strategy)

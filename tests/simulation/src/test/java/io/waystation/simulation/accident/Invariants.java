@@ -14,11 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The guarantees that hold after any accident, checked as a client and an operator can. */
+/**
+ * Checks the guarantees that must hold after any fault, using only client and operator interfaces.
+ */
 record Invariants(Deployment deployment, MessageLedger ledger, Transcript transcript) {
     private static final int READ_TIMEOUT_MS = 10_000;
 
-    /** Each acknowledged message that survived on any disk is readable or in quarantine. */
+    /**
+     * Checks that each acknowledged message that survived on any disk is readable or in quarantine.
+     */
     void checkNothingIsLost() throws Exception {
         BitSet missing = ledger.required();
         long startNs = System.nanoTime();
@@ -42,7 +46,7 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
         }
     }
 
-    /** With a witness, two sites never acknowledge at the same time. */
+    /** Checks that two sites with a witness never acknowledged sends at the same time. */
     void checkOneSiteWrites() {
         if (deployment.layout.shape() == Layout.Shape.WITNESS) {
             ledger.findOverlappingSites()
@@ -51,8 +55,9 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
     }
 
     /**
-     * One node of three never acknowledges alone, as it would after founding a second cluster.
-     * Under {@code async} a master may, until its lease expires.
+     * Checks that one node of three never acknowledges sends while the others are down, as it would
+     * after founding a second cluster. The check skips {@code async}, whose master may do so until
+     * its lease expires.
      */
     void checkNoNodeWritesAlone(long sinceNs) {
         Layout layout = deployment.layout;
@@ -68,7 +73,10 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
         }
     }
 
-    /** A group that cannot take or deliver messages has an alarm and fails the cluster check. */
+    /**
+     * Checks that a group that cannot accept or deliver messages raises an alarm and fails the
+     * cluster check.
+     */
     void checkOutageIsReported() throws Exception {
         long startNs = System.nanoTime();
         List<String> running = deployment.running(deployment.layout.brokers());
@@ -97,7 +105,10 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
         }
     }
 
-    /** Reads the whole topic from the node that acknowledged last, if one has since a time. */
+    /**
+     * Reads the entire topic from the node that acknowledged the latest send. Returns empty if no
+     * send since {@code sinceNs} was acknowledged or the read fails.
+     */
     private Optional<BitSet> read(long sinceNs) {
         List<MessageLedger.Acknowledgement> recent = ledger.since(sinceNs);
         if (recent.isEmpty()) {

@@ -5,9 +5,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The installation on which accidents happen. It has one broker group.
+ * The topology of the installation under test, which has one broker group.
  *
- * @param strategy {@code single} has one standalone node per site, the others have three nodes
+ * @param strategy the replication strategy; {@code single} uses one standalone node per site, and
+ *     the others use three nodes
  */
 record Layout(Shape shape, String strategy) {
     static final String WITNESS = "w";
@@ -15,7 +16,9 @@ record Layout(Shape shape, String strategy) {
     enum Shape {
         /** A cluster whose settings name all its nodes. */
         CLUSTER,
-        /** A cluster that began with one node; the others joined, and it was repaired. */
+        /**
+         * A cluster that started with one node, was joined by the others, and was then repaired.
+         */
         GROWN,
         SITES,
         WITNESS

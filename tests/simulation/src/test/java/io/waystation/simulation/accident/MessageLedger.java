@@ -10,14 +10,17 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Records which messages were acknowledged, and which an accident removed from their last disk.
- * Each body contains its number, so a disk can be searched without the product's help. Thread-safe.
+ * Records which messages were acknowledged, and which lost their last copy through an injected
+ * fault. Each body contains its message number, so a disk image can be searched without using the
+ * product. Thread-safe.
  */
 final class MessageLedger {
     private static final String MARK = "<message ";
     private static final int DIGITS = 8;
 
-    /** A site that has lost its lease cannot write again sooner. */
+    /**
+     * The site lease duration. A site that has lost its lease cannot write again within this time.
+     */
     private static final Duration SITE_LEASE = Duration.ofSeconds(10);
 
     /** An acknowledged send, with the times of its request and its response. */
@@ -36,7 +39,10 @@ final class MessageLedger {
         return next++;
     }
 
-    /** The number appears twice, in case a block boundary of a file splits it. */
+    /**
+     * Returns a message body. It contains the number twice, in case a block boundary in a file
+     * splits one occurrence.
+     */
     static String body(int message, int paddingBytes) {
         String label = String.format(Locale.ROOT, "%s%0" + DIGITS + "d>", MARK, message);
         return label + "x".repeat(paddingBytes) + label;
@@ -56,7 +62,10 @@ final class MessageLedger {
         return found;
     }
 
-    /** A snapshot that is still being downloaded is not a copy. */
+    /**
+     * Returns the numbers of the messages on a disk, ignoring snapshots that are still being
+     * downloaded.
+     */
     static BitSet messagesOn(DiskImage disk) {
         BitSet found = new BitSet();
         disk.files()
@@ -82,7 +91,7 @@ final class MessageLedger {
         siteCommandsNs.add(System.nanoTime());
     }
 
-    /** Returns the acknowledgements of the sends that began after a time. */
+    /** Returns the acknowledgements of the sends that began after the given time. */
     synchronized List<Acknowledgement> since(long timeNs) {
         return acknowledgements.stream().filter(each -> each.sentNs - timeNs > 0).toList();
     }
@@ -96,8 +105,8 @@ final class MessageLedger {
     }
 
     /**
-     * Looks for a site that acknowledged before and after the other one, sooner than a lease
-     * expires and without an operator's command.
+     * Finds a site that acknowledged sends both before and after the other site did, within one
+     * lease duration and without an operator command in between.
      */
     synchronized Optional<String> findOverlappingSites() {
         for (Acknowledgement middle : acknowledgements) {

@@ -27,7 +27,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What whole nodes tell an operator, and what they guarantee once a command has returned. */
+/**
+ * Tests the output of operator commands and their guarantees on completion, using embedded nodes.
+ */
 @Tag("full")
 @Tag("recovery")
 final class OperatorCommandsTest {
@@ -69,8 +71,8 @@ final class OperatorCommandsTest {
             long startNs = System.nanoTime();
             await(() -> ledger.since(startNs).size() > 5);
             cluster.kill(List.of("n1"));
-            cluster.cut("n1", "n2");
-            cluster.cut("n1", "n3");
+            cluster.partition("n1", "n2");
+            cluster.partition("n1", "n3");
             String preview = survivor.execute("cluster", "recover", "--dry-run");
             survivor.execute("cluster", "recover", "--yes");
             start(cluster, "n1");
@@ -167,7 +169,7 @@ final class OperatorCommandsTest {
         }
     }
 
-    /** Returns when all nodes are in sync and report no problem. */
+    /** Starts a cluster and waits until all nodes are in sync and report no problem. */
     private Deployment start(String layout) throws Exception {
         Deployment cluster =
                 new Deployment(

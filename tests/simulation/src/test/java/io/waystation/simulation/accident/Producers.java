@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends to every running broker directly, whatever the routes say, so that any node that is willing
- * to acknowledge does. Thread-safe.
+ * Sends directly to every running broker, ignoring the routes, so that any node that accepts writes
+ * is detected. Thread-safe.
  */
 final class Producers implements AutoCloseable {
     static final String TOPIC = "T";
@@ -38,7 +38,7 @@ final class Producers implements AutoCloseable {
                         .toList();
     }
 
-    /** Returns the previous state. */
+    /** Pauses or resumes sending, and returns whether it was paused before. */
     boolean setPaused(boolean paused) {
         boolean previous = isPaused;
         isPaused = paused;
@@ -75,7 +75,8 @@ final class Producers implements AutoCloseable {
         String body = MessageLedger.body(message, isFilling() ? LARGE_BYTES : SMALL_BYTES);
         long sentNs = System.nanoTime();
         int code = client.send(TOPIC, body).code();
-        // A killed node runs on for a moment after its disk image was taken.
+        // A killed node keeps running briefly after its disk image is taken, so its late
+        // acknowledgements must not count.
         if (deployment.node(node).api() != incarnation) {
             throw new IllegalStateException(node + " has been restarted");
         }

@@ -16,11 +16,14 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Runs generated accidents; tests/README.md describes the options. */
+/** Runs generated failure scenarios. The options are described in tests/README.md. */
 class RandomAccidentsTest {
     private static final int EPISODES = Integer.getInteger("accidents.episodes", 1);
 
-    /** A run mostly waits for leases and timeouts. */
+    /**
+     * The number of scenarios that run in parallel. A run spends most of its time waiting for
+     * leases and timeouts.
+     */
     private static final int THREADS = Integer.getInteger("accidents.threads", 2);
 
     @TempDir private Path directory;

@@ -11,8 +11,9 @@ import java.util.SequencedSet;
 import java.util.SplittableRandom;
 
 /**
- * Derives a scenario from a seed. Each episode has two accidents: at once, or the second while the
- * nodes are returning from the first. The operator recovers after each episode.
+ * Generates a scenario from a seed. Each episode injects two faults, either together or with the
+ * second during the restart after the first. The operator recovers the installation after each
+ * episode.
  */
 final class ScenarioGenerator {
     private static final List<Layout> LAYOUTS =
@@ -28,7 +29,7 @@ final class ScenarioGenerator {
                     new Layout(Shape.CLUSTER, "raft"),
                     new Layout(Shape.SITES, "raft"));
 
-    /** Repeated entries are more likely. */
+    /** The faults to choose from. A fault is listed several times to raise its probability. */
     private static final List<Kind> ACCIDENTS =
             List.of(
                     Kind.EMPTY,
@@ -52,17 +53,17 @@ final class ScenarioGenerator {
 
     private static final int SEND_MS = 2_500;
 
-    /** Longer than the election of a controller leader and a master. */
+    /** A broker start delay that exceeds the time to elect a controller leader and a master. */
     private static final int SLOW_START_MS = 3_000;
 
-    /** Longer than an automatic failover between sites. */
+    /** A wait that exceeds the time of an automatic failover between sites. */
     private static final int SITE_FAILOVER_MS = 14_000;
 
     private final SplittableRandom random;
     private final Layout layout;
     private final List<Step> steps = new ArrayList<>();
 
-    /** The stopped nodes; the latest victim of an accident is first. */
+    /** The stopped nodes, starting with the one most recently hit by a fault. */
     private final SequencedSet<String> down = new LinkedHashSet<>();
 
     private ScenarioGenerator(long seed) {
@@ -71,12 +72,13 @@ final class ScenarioGenerator {
     }
 
     /**
-     * Two sites of three nodes cost four times as much as the rest, so they skip every other turn.
+     * Returns the layout for a seed. Two sites of three nodes cost four times as much as the other
+     * layouts, so every second cycle uses standalone sites instead.
      */
     private static Layout layoutOf(long seed) {
         Layout layout = LAYOUTS.get(Math.floorMod(seed, LAYOUTS.size()));
-        boolean isOddTurn = Math.floorDiv(seed, LAYOUTS.size()) % 2 != 0;
-        return layout.hasTwoSites() && isOddTurn ? new Layout(layout.shape(), "single") : layout;
+        boolean isOddCycle = Math.floorDiv(seed, LAYOUTS.size()) % 2 != 0;
+        return layout.hasTwoSites() && isOddCycle ? new Layout(layout.shape(), "single") : layout;
     }
 
     static Scenario generate(long seed, int episodes) {
@@ -208,7 +210,10 @@ final class ScenarioGenerator {
         return options.get(random.nextInt(options.size()));
     }
 
-    /** The first site is the primary, and its first node the founder and usually the master. */
+    /**
+     * Picks a random name with a bias for the first, because the first site is the primary and its
+     * first node is the founder and usually the master.
+     */
     private String pickPreferringFirst(List<String> names) {
         return oneIn(2) ? names.getFirst() : pick(names);
     }

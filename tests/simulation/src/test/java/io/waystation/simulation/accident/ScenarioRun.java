@@ -22,6 +22,8 @@ final class ScenarioRun implements AutoCloseable {
     private final List<Path> backups = new ArrayList<>();
 
     /**
+     * Creates a run and starts its producers.
+     *
      * @param volume a directory for backups and moved disks, on another file system if possible
      */
     ScenarioRun(Deployment deployment, Path volume, Transcript transcript) {
@@ -75,7 +77,7 @@ final class ScenarioRun implements AutoCloseable {
                 deployment.kill(List.of(subject));
                 deployment.node(subject).setClockOffset(Duration.ofHours(step.number(1)));
             }
-            case CUT -> deployment.cut(subject, step.text(1));
+            case CUT -> deployment.partition(subject, step.text(1));
             case RESTORE -> restore(subject, step.number(1));
             case SWITCH_OVER -> operator.switchOver(subject);
             case FAIL_OVER -> operator.failOver(subject);

@@ -26,7 +26,7 @@ final class ScenarioRunner implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Returns the steps and the actions of the operator. */
+    /** Runs a scenario and returns the log of its steps and the operator's actions. */
     String run(String name, Scenario scenario) throws IOException {
         Transcript transcript = new Transcript();
         Path volume = Files.createTempDirectory(directory, "volume");
@@ -35,7 +35,7 @@ final class ScenarioRunner implements AutoCloseable {
                         && Files.getFileStore(MEMORY).getUsableSpace() > MEMORY_BYTES_MIN;
         Path homes = Files.createTempDirectory(hasMemory ? MEMORY : directory, "waystation-");
         Path log = Files.createDirectories(LOGS).resolve(name + ".log").toAbsolutePath();
-        // Printed first, because a damaged store can abort the JVM.
+        // The scenario is printed before it runs, because a damaged store can abort the JVM.
         System.out.println(name + " = " + scenario);
         String idSuffix = "-" + RUNS.incrementAndGet();
         try (Deployment deployment =

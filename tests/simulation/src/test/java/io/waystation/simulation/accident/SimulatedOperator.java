@@ -25,18 +25,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Does what the manual and the product's messages say, using only commands. It never looks into a
- * data directory, and does not know which copy is the best one.
+ * Simulates an operator who follows the manual and the product's messages, using only commands. The
+ * operator never inspects a data directory and has no information about which copy is the most
+ * complete.
  */
 final class SimulatedOperator {
     /** How long a problem must last before the operator intervenes. */
-    private static final Duration PATIENCE = Duration.ofSeconds(6);
+    private static final Duration INTERVENTION_DELAY = Duration.ofSeconds(6);
 
-    /** In addition to the time that the alarm takes. */
-    private static final Duration CONTROLLER_PATIENCE = Duration.ofSeconds(10);
+    /**
+     * How long the operator waits after the {@code NO_CONTROLLER} alarm before recovering the
+     * quorum.
+     */
+    private static final Duration CONTROLLER_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Longer than {@code controller.recoveryWaitMs}, for which an election may wait. */
-    private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(35);
+    /**
+     * How long the operator waits for an election. It exceeds {@code controller.recoveryWaitMs},
+     * which can delay one.
+     */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(35);
 
     private static final Pattern MAJORITY_ADVICE =
             Pattern.compile(
@@ -78,7 +85,10 @@ final class SimulatedOperator {
         }
     }
 
-    /** Starts the nodes together, because each waits for its peers; those that join, in turn. */
+    /**
+     * Starts the nodes concurrently, because each waits for its peers. Nodes that join a cluster
+     * start one at a time.
+     */
     private void startNewNodes() throws Exception {
         List<Callable<Optional<String>>> starts = new ArrayList<>();
         layout.nodes().forEach(node -> starts.add(() -> deployment.start(node, Duration.ZERO)));
@@ -101,7 +111,7 @@ final class SimulatedOperator {
         }
     }
 
-    /** Returns whether the backup succeeded. */
+    /** Backs up a node and returns whether the backup succeeded. */
     boolean backUp(String node, Path directory) throws Exception {
         NodeApi api = deployment.node(node).api();
         long id =
@@ -132,7 +142,7 @@ final class SimulatedOperator {
         siteCommand("switchover", "to", site);
     }
 
-    /** The manual requires that the other site is down. */
+    /** Fails over to a site if the other site is down, as the manual requires. */
     void failOver(String site) {
         if (deployment.running(layout.nodes(Layout.otherSite(site))).isEmpty()) {
             siteCommand("failover", "to", site);
@@ -159,9 +169,10 @@ final class SimulatedOperator {
     }
 
     /**
-     * Returns when the group takes messages and all its copies follow.
+     * Applies remedies until the group accepts messages and all its replicas and mirrors are in
+     * sync.
      *
-     * @param prefersFailover which of the two remedies for a blocked mirror is tried first
+     * @param prefersFailover whether failover is the first remedy to try for a blocked mirror
      */
     void recover(boolean prefersFailover, DiskAccidents disks) throws Throwable {
         deployment.heal();
@@ -177,7 +188,7 @@ final class SimulatedOperator {
                 }
             }
             long sinceNs = System.nanoTime();
-            if (awaitHealthy(Deadline.after(PATIENCE))) {
+            if (awaitHealthy(Deadline.after(INTERVENTION_DELAY))) {
                 return;
             }
             transcript.note("operator sees: " + problem);
@@ -197,7 +208,7 @@ final class SimulatedOperator {
         }
     }
 
-    /** The remedy for a damaged standalone node. */
+    /** Restores a damaged standalone node from the first backup and starts it. */
     private void restore(String node, DiskAccidents disks) throws Throwable {
         transcript.note("operator at " + node + ": backup restore");
         disks.restore(Layout.siteOf(node), firstBackup);
@@ -211,7 +222,7 @@ final class SimulatedOperator {
         if (hasAlarm(site, "NO_CONTROLLER")) {
             withoutMajority.remove(site);
             if (withoutController
-                    .computeIfAbsent(site, _ -> Deadline.after(CONTROLLER_PATIENCE))
+                    .computeIfAbsent(site, _ -> Deadline.after(CONTROLLER_TIMEOUT))
                     .hasPassed()) {
                 withoutController.remove(site);
                 recoverQuorum(site);
@@ -232,12 +243,12 @@ final class SimulatedOperator {
     }
 
     /** Follows the advice for a {@code raft} group that stays without a master. */
-    private void recoverMajority(String site, String obstacle) throws Exception {
-        Matcher advice = MAJORITY_ADVICE.matcher(obstacle);
+    private void recoverMajority(String site, String failedPrecondition) throws Exception {
+        Matcher advice = MAJORITY_ADVICE.matcher(failedPrecondition);
         if (!advice.find()) {
             withoutMajority.remove(site);
         } else if (withoutMajority
-                .computeIfAbsent(site, _ -> Deadline.after(ELECTION_PATIENCE))
+                .computeIfAbsent(site, _ -> Deadline.after(ELECTION_TIMEOUT))
                 .hasPassed()) {
             withoutMajority.remove(site);
             executeOffline(
@@ -287,7 +298,10 @@ final class SimulatedOperator {
         }
     }
 
-    /** Continues from the first node on which the command finds a surviving voter. */
+    /**
+     * Stops the site's nodes and recovers the controller quorum from the first node that has a
+     * surviving voter.
+     */
     private void recoverQuorum(String site) throws Exception {
         for (String node : layout.nodes(site)) {
             deployment.node(node).stop();

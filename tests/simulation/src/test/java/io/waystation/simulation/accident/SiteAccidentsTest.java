@@ -7,7 +7,10 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Scenarios with two sites that the generator has found to fail, checked by {@link Invariants}. */
+/**
+ * Regression tests for two-site failure scenarios that the generator found. {@link Invariants}
+ * checks each run.
+ */
 @Tag("full")
 @Tag("dr")
 final class SiteAccidentsTest {

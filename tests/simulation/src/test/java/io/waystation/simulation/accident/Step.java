@@ -6,51 +6,72 @@ import java.util.stream.Stream;
 
 /** One step of a {@link Scenario}, written as in {@code roll-back n1 0}. */
 record Step(Kind kind, List<String> arguments) {
-    /** The javadoc of each names its arguments. */
+    /** The step types. Each constant's javadoc starts with the step's syntax. */
     enum Kind {
-        /** MILLISECONDS: waits for a few acknowledgements, at most this long. */
+        /** {@code send MILLISECONDS}: waits up to the given time for a few acknowledgements. */
         SEND,
-        /** Sends enough to seal a segment. */
+        /** {@code fill}: sends enough data to seal a segment. */
         FILL,
-        /** Pauses the producers until the next {@link #SEND}. */
+        /** {@code quiet}: pauses the producers until the next {@link #SEND}. */
         QUIET,
-        /** NODE: saves an image of its disk, as a snapshot of a virtual machine does. */
+        /**
+         * {@code snapshot NODE}: saves an image of the node's disk, like a virtual machine
+         * snapshot.
+         */
         SNAPSHOT,
-        /** NODE. */
+        /** {@code back-up NODE}: takes a backup on the node. */
         BACK_UP,
-        /** NODE MILLISECONDS: its broker starts so much later than its voter. */
+        /**
+         * {@code start NODE MILLISECONDS}: starts the node's voter, and its broker after the given
+         * delay.
+         */
         START,
-        /** NODE. */
+        /** {@code stop NODE}: stops the node gracefully. */
         STOP,
-        /** NODE. */
+        /** {@code kill NODE}: kills the node without a shutdown. */
         KILL,
-        /** SITE: kills all its nodes at once. */
+        /** {@code power-cut SITE}: kills all nodes of the site at once. */
         POWER_CUT,
-        /** NODE. This and the other disk accidents kill the node first. */
+        /**
+         * {@code empty NODE}: wipes the node's disk. Like the other steps that modify a disk, it
+         * kills the node first.
+         */
         EMPTY,
-        /** NODE NUMBER: returns the disk to one of its snapshots. */
+        /** {@code roll-back NODE NUMBER}: reverts the node's disk to one of its snapshots. */
         ROLL_BACK,
-        /** FROM TO: replaces one node's disk with a copy of another's. */
+        /** {@code copy FROM TO}: replaces one node's disk with a copy of another node's disk. */
         COPY,
-        /** NODE: copies its data to another file system. */
+        /** {@code move NODE}: moves the node's data to another file system. */
         MOVE,
-        /** NODE FILES HOW NUMBER: see {@link FileDamage}. */
+        /**
+         * {@code damage NODE TARGET EFFECT SEED}: corrupts a file as described in {@link
+         * FileDamage}.
+         */
         DAMAGE,
-        /** NODE: no fsync completes until the recovery or its next start. */
+        /** {@code stall NODE}: blocks every fsync until the recovery or the node's next start. */
         STALL,
-        /** NODE HOURS: kills it, and sets its clock wrong for the rest of the run. */
+        /**
+         * {@code skew NODE HOURS}: kills the node and offsets its clock for the rest of the run.
+         */
         SKEW,
-        /** NODE NODE, or SITE SITE. */
+        /**
+         * {@code cut NODE NODE} or {@code cut SITE SITE}: partitions two nodes or two sites from
+         * each other.
+         */
         CUT,
-        /** SITE NUMBER: restores one of the backups on all its nodes, and leaves them stopped. */
+        /**
+         * {@code restore SITE NUMBER}: restores one of the backups on all nodes of the site, and
+         * leaves them stopped.
+         */
         RESTORE,
-        /** SITE. */
+        /** {@code switch-over SITE}: makes the site the primary in a planned switchover. */
         SWITCH_OVER,
-        /** SITE: fails over to it if the other site is down. */
+        /** {@code fail-over SITE}: fails over to the site if the other site is down. */
         FAIL_OVER,
         /**
-         * Checks that an outage is reported, lets the operator recover, and checks for loss. The
-         * argument {@code failover} selects that remedy for a blocked mirror.
+         * {@code recover [failover]}: checks that any outage is reported, lets the operator
+         * recover, and checks for message loss. The optional argument selects failover as the
+         * remedy for a blocked mirror.
          */
         RECOVER;
 

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** What happened in a run, with the time since its start. Thread-safe. */
+/**
+ * The events and node log lines of a run, each stamped with the time since its start. Thread-safe.
+ */
 final class Transcript {
     private static final int LOG_LINES_MAX = 50_000;
 

@@ -1,4 +1,4 @@
-/** A seeded generator of disk, power, clock and network accidents, on whole nodes. */
+/** Seeded tests that inject disk, power, clock and network faults into embedded nodes. */
 @NullMarked
 package io.waystation.simulation.accident;
 

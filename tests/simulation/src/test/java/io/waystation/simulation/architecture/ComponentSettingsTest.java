@@ -12,7 +12,10 @@ import com.tngtech.archunit.lang.ArchRule;
 
 import io.waystation.spi.settings.catalog.SettingsCatalog;
 
-/** A misspelt configuration element would read as 0 or null, and a second default could drift. */
+/**
+ * Checks that components read only declared settings and define no defaults. A misspelt element
+ * would read as 0 or null, and a second default could diverge from the declared one.
+ */
 @AnalyzeClasses(
         packages = "io.waystation",
         importOptions = {ImportOption.DoNotIncludeTests.class, LayersTest.Shipped.class})
@@ -30,7 +33,7 @@ class ComponentSettingsTest {
                     .and()
                     .doNotHaveName("data_folder")
                     .and()
-                    // Only tests with several nodes in one JVM set it.
+                    // Only tests with several nodes in one JVM set the clock offset.
                     .doNotHaveName("clock_offsetMs")
                     .should(
                             ArchCondition.from(

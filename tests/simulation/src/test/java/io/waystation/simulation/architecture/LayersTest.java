@@ -24,7 +24,10 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** A layer imports only lower ones; a module of a layer imports none of its neighbours. */
+/**
+ * Checks the architecture rules, chiefly that a module depends only on lower layers and not on
+ * modules of its own layer.
+ */
 @AnalyzeClasses(
         packages = "io.waystation",
         importOptions = {ImportOption.DoNotIncludeTests.class, LayersTest.Shipped.class})
@@ -46,8 +49,11 @@ class LayersTest {
     private static final String DRILL = "drill";
     private static final String LAUNCHER = "launcher";
 
-    /** What decides what happens to messages: it has to run under the simulator. */
-    private static final String[] DECIDING = {
+    /**
+     * The packages of the core logic, which must be deterministic so that it can run in the
+     * simulator.
+     */
+    private static final String[] DETERMINISTIC_PACKAGES = {
         "io.waystation.broker.group..",
         "io.waystation.broker.jms..",
         "io.waystation.controller",
@@ -55,7 +61,7 @@ class LayersTest {
         "io.waystation.replication.."
     };
 
-    /** Tests are not shipped, and have no layer. */
+    /** Excludes test code, which is not shipped and belongs to no layer. */
     static final class Shipped implements ImportOption {
         @Override
         public boolean includes(Location location) {
@@ -184,10 +190,10 @@ class LayersTest {
             slices().matching("io.waystation.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule whatDecidesHasItsTimeFromTheEnvironment =
+    static final ArchRule coreLogicGetsTimeFromEnvironment =
             noClasses()
                     .that()
-                    .resideInAnyPackage(DECIDING)
+                    .resideInAnyPackage(DETERMINISTIC_PACKAGES)
                     .should()
                     .callMethod(System.class, "nanoTime")
                     .orShould()
@@ -197,10 +203,10 @@ class LayersTest {
                     .belongToAnyOf(Instant.class, Clock.class);
 
     @ArchTest
-    static final ArchRule whatDecidesHasThreadsAndChanceFromTheEnvironment =
+    static final ArchRule coreLogicGetsThreadsAndRandomnessFromEnvironment =
             noClasses()
                     .that()
-                    .resideInAnyPackage(DECIDING)
+                    .resideInAnyPackage(DETERMINISTIC_PACKAGES)
                     .should()
                     .dependOnClassesThat()
                     .areAssignableTo(Thread.class)
@@ -214,10 +220,10 @@ class LayersTest {
                     .callMethod(Math.class, "random");
 
     @ArchTest
-    static final ArchRule whatDecidesTouchesNeitherFilesNorSockets =
+    static final ArchRule coreLogicUsesNoFilesOrSockets =
             noClasses()
                     .that()
-                    .resideInAnyPackage(DECIDING)
+                    .resideInAnyPackage(DETERMINISTIC_PACKAGES)
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
@@ -231,7 +237,7 @@ class LayersTest {
                             "org.osgi.service.log..");
 
     @ArchTest
-    static final ArchRule namesSayWhatAThingIs =
+    static final ArchRule namesAreNotGeneric =
             noClasses()
                     .should()
                     .haveNameMatching(".*(Manager|Helper|Utils?|Impl)$")
@@ -239,7 +245,7 @@ class LayersTest {
                     .resideInAnyPackage("..common..", "..util..");
 
     @ArchTest
-    static final ArchRule nobodyLogsToTheConsoleButTheLauncher =
+    static final ArchRule onlyLauncherWritesToConsole =
             noClasses()
                     .that()
                     .resideOutsideOfPackage("io.waystation.launcher..")

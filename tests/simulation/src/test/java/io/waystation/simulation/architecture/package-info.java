@@ -1,4 +1,4 @@
-/** Rules for the whole source tree. */
+/** Architecture rules for the entire source tree. */
 @NullMarked
 package io.waystation.simulation.architecture;
 

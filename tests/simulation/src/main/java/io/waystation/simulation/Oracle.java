@@ -24,46 +24,49 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * What is committed, message by message, read from the records by their published layout: what
- * answers, reads and applied frames are compared with.
+ * The test oracle: a model of all committed messages, parsed from the records by their documented
+ * format. Replies, reads and applied frames are compared with it.
  */
-final class Truth {
+final class Oracle {
     private static final QueueIndex.Limits ALL =
             new QueueIndex.Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     private final CommittedLog log = new CommittedLog(this::committed);
-    private final Map<Long, List<TrueMessage>> queues = new TreeMap<>();
-    private final Map<Long, TrueMessage> byPosition = new HashMap<>();
-    private final List<TrueMessage> messages = new ArrayList<>();
+    private final Map<Long, List<CommittedMessage>> queues = new TreeMap<>();
+    private final Map<Long, CommittedMessage> byPosition = new HashMap<>();
+    private final List<CommittedMessage> messages = new ArrayList<>();
     private final Set<Long> numbers = new HashSet<>();
     private final Set<Long> refused = new HashSet<>();
 
-    /** Whose each offset is, also of messages that were given up. */
-    private final Map<Place, Long> owners = new HashMap<>();
+    /**
+     * The message number at each queue offset, including messages that an unclean election
+     * discarded.
+     */
+    private final Map<QueueOffset, Long> owners = new HashMap<>();
 
-    /** By index, what was committed and given up. */
-    private final Map<Long, List<LogFrame>> givenUp = new HashMap<>();
+    /** The committed frames that unclean elections discarded, by index. */
+    private final Map<Long, List<LogFrame>> discarded = new HashMap<>();
 
-    private TrueWaiting waiting = new TrueWaiting();
+    private PendingMessageModel pending = new PendingMessageModel();
     private long lastStoreTimeMs;
-    private long holeEnd;
+    private long gapEnd;
 
-    private record Place(long queue, long offset) {}
+    private record QueueOffset(long queue, long offset) {}
 
     CommittedLog log() {
         return log;
     }
 
-    Map<Long, List<TrueMessage>> queues() {
+    Map<Long, List<CommittedMessage>> queues() {
         return queues;
     }
 
-    TrueWaiting waiting() {
-        return waiting;
+    PendingMessageModel pending() {
+        return pending;
     }
 
-    /** All messages, in the order of the log. */
-    List<TrueMessage> messages() {
+    /** Returns all messages in log order. */
+    List<CommittedMessage> messages() {
         return messages;
     }
 
@@ -72,46 +75,49 @@ final class Truth {
     }
 
     long nextOffset(long queue) {
-        List<TrueMessage> messages = queues.getOrDefault(queue, List.of());
-        return Math.max(holeEnd, messages.isEmpty() ? 0 : messages.getLast().offset() + 1);
+        List<CommittedMessage> messages = queues.getOrDefault(queue, List.of());
+        return Math.max(gapEnd, messages.isEmpty() ? 0 : messages.getLast().offset() + 1);
     }
 
     // --- unclean elections
 
-    /** What is committed behind an index is so no more; it must not be mistaken for what comes. */
-    void giveUp(long lastIndexKept) {
+    /**
+     * Discards the committed frames after {@code lastIndexKept}. They are remembered so that they
+     * can be distinguished from later frames at the same indexes.
+     */
+    void discardAfter(long lastIndexKept) {
         for (long index = lastIndexKept + 1; index <= log.lastIndex(); index++) {
-            noteGivenUp(log.frame(index));
+            recordDiscarded(log.frame(index));
         }
         log.cutBehind(lastIndexKept);
         queues.clear();
         messages.clear();
         numbers.clear();
-        waiting = new TrueWaiting();
+        pending = new PendingMessageModel();
         lastStoreTimeMs = 0;
-        holeEnd = 0;
+        gapEnd = 0;
         log.records().forEach(this::committed);
     }
 
-    /** Replicas that do not know of the election commit a frame. */
-    void committedInVain(LogFrame frame) {
-        noteGivenUp(frame);
-        forEachMessage(frame, this::own);
+    /** Records a frame committed by replicas that have missed an unclean election. */
+    void recordStaleCommit(LogFrame frame) {
+        recordDiscarded(frame);
+        forEachMessage(frame, this::claimOffsetAndPosition);
     }
 
-    private void noteGivenUp(LogFrame frame) {
-        givenUp.computeIfAbsent(frame.index(), key -> new ArrayList<>()).add(frame);
+    private void recordDiscarded(LogFrame frame) {
+        discarded.computeIfAbsent(frame.index(), key -> new ArrayList<>()).add(frame);
     }
 
-    boolean isGivenUp(LogFrame frame) {
-        return givenUp.getOrDefault(frame.index(), List.of()).contains(frame);
+    boolean isDiscarded(LogFrame frame) {
+        return discarded.getOrDefault(frame.index(), List.of()).contains(frame);
     }
 
-    /** An offset, and a position, belong to one message for ever. */
-    private void own(TrueMessage message) {
+    /** Checks that the message's offset and position were never assigned to another message. */
+    private void claimOffsetAndPosition(CommittedMessage message) {
         long number = message.number();
-        Long owner = owners.put(new Place(message.queue(), message.offset()), number);
-        TrueMessage before = byPosition.put(message.position(), message);
+        Long owner = owners.put(new QueueOffset(message.queue(), message.offset()), number);
+        CommittedMessage before = byPosition.put(message.position(), message);
         Violation.unless(
                 (owner == null || owner == number) && (before == null || before.number() == number),
                 Rule.OFFSETS_ARE_DENSE,
@@ -122,7 +128,7 @@ final class Truth {
                 owner);
     }
 
-    @Nullable TrueMessage at(long position) {
+    @Nullable CommittedMessage at(long position) {
         return byPosition.get(position);
     }
 
@@ -130,7 +136,10 @@ final class Truth {
         return numbers.contains(number);
     }
 
-    /** The message with this number must never be stored. */
+    /**
+     * Records that the message with this number must never be stored, and checks that it has not
+     * been.
+     */
     void refuse(long number) {
         refused.add(number);
         Violation.unless(
@@ -150,7 +159,7 @@ final class Truth {
                 lastStoreTimeMs);
         lastStoreTimeMs = record.storeTimeMs();
         if (record.contains(EntryKind.HOLE)) {
-            holeEnd = record.position();
+            gapEnd = record.position();
         }
         Map<Long, StoredMessage> shown = new HashMap<>();
         forEachMessage(
@@ -159,15 +168,15 @@ final class Truth {
                     add(message);
                     shown.put(message.number(), message.view());
                 });
-        waiting.committed(record, shown);
+        pending.committed(record, shown);
     }
 
-    private static void forEachMessage(BatchRecord record, Consumer<TrueMessage> visitor) {
+    private static void forEachMessage(BatchRecord record, Consumer<CommittedMessage> visitor) {
         BatchRecord.Entries entries = record.entries();
         while (entries.next()) {
             if (entries.kind() == EntryKind.MESSAGE) {
                 visitor.accept(
-                        new TrueMessage(
+                        new CommittedMessage(
                                 MessageEntry.queue(entries),
                                 MessageEntry.offset(entries),
                                 entries.position(),
@@ -177,21 +186,21 @@ final class Truth {
         }
     }
 
-    private static void forEachMessage(LogFrame frame, Consumer<TrueMessage> visitor) {
+    private static void forEachMessage(LogFrame frame, Consumer<CommittedMessage> visitor) {
         if (frame.kind() == FrameKind.RECORD) {
             forEachMessage(BatchRecord.of(frame.payload()), visitor);
         }
     }
 
-    /** The numbers of the messages in a frame. */
+    /** Returns the numbers of the messages in a frame. */
     static List<Long> numbers(LogFrame frame) {
         List<Long> numbers = new ArrayList<>();
         forEachMessage(frame, message -> numbers.add(message.number()));
         return numbers;
     }
 
-    private void add(TrueMessage message) {
-        List<TrueMessage> queue =
+    private void add(CommittedMessage message) {
+        List<CommittedMessage> queue =
                 queues.computeIfAbsent(message.queue(), number -> new ArrayList<>());
         Violation.unless(
                 message.offset() == nextOffset(message.queue()),
@@ -213,17 +222,17 @@ final class Truth {
                 Rule.READ_IS_COMMITTED,
                 "message %s tells clients another place or time than it has",
                 number);
-        own(message);
+        claimOffsetAndPosition(message);
         queue.add(message);
         messages.add(message);
     }
 
-    /** A frame is about to be applied. */
+    /** Checks that a frame that is about to be applied was committed. */
     void checkApplied(long index, @Nullable BatchRecord record) {
         boolean isCommitted = index <= log.lastIndex() && isSame(log.frame(index), record);
         Violation.unless(
                 isCommitted
-                        || givenUp.getOrDefault(index, List.of()).stream()
+                        || discarded.getOrDefault(index, List.of()).stream()
                                 .anyMatch(frame -> isSame(frame, record)),
                 Rule.APPLIED_IS_COMMITTED,
                 "what is applied at %s is not what was committed there, or nothing was",
@@ -235,9 +244,12 @@ final class Truth {
         return applied == null ? !isRecord : isRecord && applied.bytes().equals(frame.payload());
     }
 
-    /** A reader was shown a message. */
-    TrueMessage checkRead(long offset, ByteBuffer shown) {
-        TrueMessage message = byPosition.get(TrueMessage.view(shown).physicalOffset());
+    /**
+     * Checks that a message returned to a reader matches a committed message, and returns the
+     * latter.
+     */
+    CommittedMessage checkRead(long offset, ByteBuffer shown) {
+        CommittedMessage message = byPosition.get(CommittedMessage.view(shown).physicalOffset());
         if (message == null) {
             throw new Violation(
                     Rule.READ_IS_COMMITTED, "a reader saw offset " + offset + ", not committed");
@@ -250,12 +262,12 @@ final class Truth {
         return message;
     }
 
-    /** Each queue shows all its committed messages, from its first on. */
+    /** Checks that each queue returns all its committed messages from its minimum offset on. */
     void checkQueues(GroupStore store) {
         queues.forEach(
                 (number, messages) -> {
                     QueueIndex queue = store.queue(number);
-                    List<TrueMessage> seen = new ArrayList<>();
+                    List<CommittedMessage> seen = new ArrayList<>();
                     queue.read(
                             0,
                             ALL,

@@ -15,39 +15,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** A master on another node: writes messages into queues that have some, as new ones. */
-final class Colleague implements OtherMaster {
+/** Simulates a master on another node, which appends new messages to non-empty queues. */
+final class SimulatedOtherMaster implements OtherMaster {
     private static final int MESSAGES_MAX = 3;
-    private static final int LATER_MS_MAX = 5;
+    private static final int STORE_TIME_STEP_MS_MAX = 5;
 
-    private final Truth truth;
+    private final Oracle oracle;
     private final RandomGenerator random;
     private final BatchBuilder builder = new BatchBuilder(1 << 16);
     private long lastNumber;
 
-    Colleague(Truth truth, RandomGenerator random) {
-        this.truth = truth;
+    SimulatedOtherMaster(Oracle oracle, RandomGenerator random) {
+        this.oracle = oracle;
         this.random = random;
     }
 
     @Override
     public @Nullable BatchRecord write(long position) {
-        List<TrueMessage> samples = truth.messages();
+        List<CommittedMessage> samples = oracle.messages();
         if (samples.isEmpty()) {
             return null;
         }
-        builder.begin(position, truth.lastStoreTimeMs() + random.nextInt(LATER_MS_MAX));
+        builder.begin(position, oracle.lastStoreTimeMs() + random.nextInt(STORE_TIME_STEP_MS_MAX));
         Map<Long, Long> next = new HashMap<>();
         for (int left = 1 + random.nextInt(MESSAGES_MAX); left > 0; left--) {
-            TrueMessage sample = samples.get(random.nextInt(samples.size()));
-            long offset = next.getOrDefault(sample.queue(), truth.nextOffset(sample.queue()));
+            CommittedMessage sample = samples.get(random.nextInt(samples.size()));
+            long offset = next.getOrDefault(sample.queue(), oracle.nextOffset(sample.queue()));
             put(sample, offset);
             next.put(sample.queue(), offset + 1);
         }
         return builder.finish();
     }
 
-    private void put(TrueMessage sample, long offset) {
+    private void put(CommittedMessage sample, long offset) {
         ByteBuffer message = ByteBuffer.allocate(sample.bytes().remaining());
         message.put(sample.bytes().duplicate()).flip();
         int bodyAt = message.limit() - distanceOfBodyFromEnd(sample.view());
@@ -64,7 +64,10 @@ final class Colleague implements OtherMaster {
         builder.endEntry();
     }
 
-    /** Behind the body are topic and properties, each with its length in front. */
+    /**
+     * Returns the distance from the start of the body to the end of the message. The body is
+     * followed by the length-prefixed topic and properties.
+     */
     private static int distanceOfBodyFromEnd(StoredMessage message) {
         return message.bodyLength()
                 + Byte.BYTES

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What happens to a cluster by chance: each thing at any time, also while others last. */
-final class Misfortune {
+/** Injects random faults into a cluster. Any fault can start at any time, so faults overlap. */
+final class ClusterFaultInjector {
     private static final long MS = 1_000_000;
 
     private final EventLoop loop;
@@ -22,11 +22,11 @@ final class Misfortune {
     private final SimulatedNetwork network;
     private final SimulatedController controller;
     private final List<ClusterNode> nodes;
-    private final Repairs repairs;
+    private final NodeControl nodeControl;
     private final boolean wipes;
 
-    /** What the simulation does about nodes. */
-    interface Repairs {
+    /** The node lifecycle operations that the simulation provides. */
+    interface NodeControl {
         void crash(ClusterNode node, boolean isSilent);
 
         void start(ClusterNode node);
@@ -37,55 +37,57 @@ final class Misfortune {
     }
 
     /**
-     * @param wipes whether disks are lost, too
+     * Creates the injector.
+     *
+     * @param wipes whether a crash may also wipe the node's disk
      */
-    Misfortune(
+    ClusterFaultInjector(
             EventLoop loop,
             RandomGenerator random,
             SimulatedNetwork network,
             SimulatedController controller,
             List<ClusterNode> nodes,
-            Repairs repairs,
+            NodeControl nodeControl,
             boolean wipes) {
         this.loop = loop;
         this.random = random;
         this.network = network;
         this.controller = controller;
         this.nodes = nodes;
-        this.repairs = repairs;
+        this.nodeControl = nodeControl;
         this.wipes = wipes;
-        controller.lose(this::isOfLostDisk);
+        controller.dropCommands(this::dependsOnLostDisk);
     }
 
-    void strike() {
+    void injectFault() {
         ClusterNode node = random.nextInt(3) == 0 ? anyNode() : masterOrAny();
         switch (random.nextInt(13)) {
             case 0, 1, 2 -> crash(node);
             case 3 -> stop(node);
-            case 4, 5 -> cutOff(node.id(), others(node.id()));
-            case 6 -> cutOff(node.id(), controller.voters());
-            case 7 -> cutOffWithLeader(node);
-            case 8 -> slowThenCutOff(node.id(), controller.voters());
+            case 4, 5 -> partition(node.id(), others(node.id()));
+            case 6 -> partition(node.id(), controller.voters());
+            case 7 -> partitionWithLeader(node);
+            case 8 -> delayThenPartition(node.id(), controller.voters());
             case 9 -> freeze(node);
             case 10 -> crashVoter();
             case 11 -> reattach(node);
-            default -> node.jump(random.nextInt(10_000) - 5_000);
+            default -> node.jumpClock(random.nextInt(10_000) - 5_000);
         }
     }
 
-    /** The replicas and the voter of one room lose power together. */
+    /** Simulates a power loss on all replicas and voters of one zone. */
     void crashZone() {
         String zone = random.nextBoolean() ? "east" : "west";
         long outageNs = random.nextLong(5000 * MS);
         boolean isSilent = random.nextBoolean();
         for (ClusterNode node : nodes) {
-            if (TwoRooms.zone(node.id()).equals(zone)) {
-                repairs.crash(node, isSilent);
-                loop.after(outageNs, () -> repairs.start(node));
+            if (TwoZones.zone(node.id()).equals(zone)) {
+                nodeControl.crash(node, isSilent);
+                loop.after(outageNs, () -> nodeControl.start(node));
             }
         }
         for (NodeId voter : controller.voters()) {
-            if (TwoRooms.zone(voter).equals(zone) && controller.isUp(voter)) {
+            if (TwoZones.zone(voter).equals(zone) && controller.isUp(voter)) {
                 controller.crash(voter);
                 loop.after(outageNs, () -> startVoter(voter));
             }
@@ -100,10 +102,10 @@ final class Misfortune {
         return nodes.stream().filter(ClusterNode::isMaster).findFirst().orElseGet(this::anyNode);
     }
 
-    private List<NodeId> others(NodeId than) {
+    private List<NodeId> others(NodeId excluded) {
         List<NodeId> all = new ArrayList<>(controller.voters());
         nodes.forEach(node -> all.add(node.id()));
-        all.remove(than);
+        all.remove(excluded);
         return all;
     }
 
@@ -111,16 +113,19 @@ final class Misfortune {
         if (!node.isUp()) {
             return;
         }
-        repairs.crash(node, random.nextInt(3) == 0);
+        nodeControl.crash(node, random.nextInt(3) == 0);
         if (wipes && random.nextInt(3) == 0 && mayLoseDisk(node)) {
             node.wipe();
         }
-        loop.after(random.nextLong(3000 * MS), () -> repairs.start(node));
+        loop.after(random.nextLong(3000 * MS), () -> nodeControl.start(node));
     }
 
-    /** Not all copies of what is committed are ever lost: another whole one is there. */
+    /**
+     * Returns whether another in-sync replica has an intact disk, so that wiping this node cannot
+     * lose committed data.
+     */
     private boolean mayLoseDisk(ClusterNode node) {
-        GroupRecord group = controller.state().group(Life.GROUP);
+        GroupRecord group = controller.state().group(Incarnation.GROUP);
         return group != null
                 && nodes.stream()
                         .anyMatch(
@@ -131,12 +136,13 @@ final class Misfortune {
     }
 
     /**
-     * What a master asked for is lost with its disk, and nobody is taken from the group who alone
-     * has a disk. Otherwise the set could shrink late to that disk and others that are gone, too:
-     * to survive the loss of the whole set no strategy promises.
+     * Returns whether a controller command must be dropped: an in-sync set change from a master
+     * whose disk was wiped since, or a membership change that leaves no intact in-sync disk. Such a
+     * late command could shrink the in-sync set to wiped disks only, and no strategy guarantees to
+     * survive the loss of the entire set.
      */
-    private boolean isOfLostDisk(ControllerCommand command) {
-        GroupRecord group = controller.state().group(Life.GROUP);
+    private boolean dependsOnLostDisk(ControllerCommand command) {
+        GroupRecord group = controller.state().group(Incarnation.GROUP);
         if (command instanceof Configure configure && group != null) {
             return nodes.stream()
                     .filter(node -> configure.members().contains(node.id()))
@@ -151,13 +157,13 @@ final class Misfortune {
 
     private void stop(ClusterNode node) {
         if (node.isUp()) {
-            repairs.stop(node);
-            loop.after(random.nextLong(2000 * MS), () -> repairs.start(node));
+            nodeControl.stop(node);
+            loop.after(random.nextLong(2000 * MS), () -> nodeControl.start(node));
         }
     }
 
-    /** Nothing goes from a node, or to it, or both, for a while. */
-    private void cutOff(NodeId node, List<NodeId> from) {
+    /** Temporarily blocks the traffic from a node, to it, or in both directions. */
+    private void partition(NodeId node, List<NodeId> from) {
         int direction = random.nextInt(3);
         for (NodeId other : from) {
             if (direction != 0) {
@@ -168,32 +174,32 @@ final class Misfortune {
             }
         }
         loop.after(
-                (50 + random.nextInt(4000)) * MS, () -> from.forEach(other -> open(node, other)));
+                (50 + random.nextInt(4000)) * MS, () -> from.forEach(other -> heal(node, other)));
     }
 
-    /** The node and the leader of the voters see each other, and nobody else. */
-    private void cutOffWithLeader(ClusterNode node) {
+    /** Partitions the node and the controller leader together from all other nodes. */
+    private void partitionWithLeader(ClusterNode node) {
         NodeId leader = controller.leader();
         if (leader != null) {
             List<NodeId> rest = others(node.id());
             rest.remove(leader);
-            cutOff(node.id(), rest);
-            cutOff(leader, rest);
+            partition(node.id(), rest);
+            partition(leader, rest);
         }
     }
 
-    /** What goes to a node comes late, and then nothing goes the other way. */
-    private void slowThenCutOff(NodeId node, List<NodeId> from) {
+    /** Delays the traffic to a node, then blocks the traffic from it. */
+    private void delayThenPartition(NodeId node, List<NodeId> from) {
         long delayNs = (50 + random.nextInt(400)) * MS;
         from.forEach(other -> network.slow(other, node, delayNs));
         loop.after(
                 (200 + random.nextInt(1000)) * MS,
                 () -> from.forEach(other -> network.block(node, other)));
         loop.after(
-                (1500 + random.nextInt(2000)) * MS, () -> from.forEach(other -> open(node, other)));
+                (1500 + random.nextInt(2000)) * MS, () -> from.forEach(other -> heal(node, other)));
     }
 
-    private void open(NodeId node, NodeId other) {
+    private void heal(NodeId node, NodeId other) {
         network.unblock(node, other);
         network.unblock(other, node);
     }
@@ -224,7 +230,7 @@ final class Misfortune {
 
     private void reattach(ClusterNode node) {
         if (node.isUp()) {
-            repairs.reattach(node);
+            nodeControl.reattach(node);
         }
     }
 }

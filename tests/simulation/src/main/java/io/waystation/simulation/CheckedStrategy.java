@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Set;
 
-/** A strategy whose replicas' logs and words are checked before anybody else sees them. */
-final class WatchedReplica implements ReplicationStrategy {
+/**
+ * Wraps a strategy so that its replicas' log operations and listener calls are checked before the
+ * broker sees them.
+ */
+final class CheckedStrategy implements ReplicationStrategy {
     private final ReplicationStrategy real;
     private final ClusterNode node;
     private final ClusterCheck check;
 
-    WatchedReplica(ReplicationStrategy real, ClusterNode node, ClusterCheck check) {
+    CheckedStrategy(ReplicationStrategy real, ClusterNode node, ClusterCheck check) {
         this.real = real;
         this.node = node;
         this.check = check;
@@ -36,8 +39,9 @@ final class WatchedReplica implements ReplicationStrategy {
 
     @Override
     public Replica open(ReplicaContext context) {
-        SyncWatch strategy =
-                new SyncWatch(context.ports().mastership(), context.executor(), real.name());
+        SyncStrategyObserver strategy =
+                new SyncStrategyObserver(
+                        context.ports().mastership(), context.executor(), real.name());
         return real.open(
                 new ReplicaContext(
                         context.group(),
@@ -45,17 +49,17 @@ final class WatchedReplica implements ReplicationStrategy {
                         context.members(),
                         context.environment(),
                         context.executor(),
-                        new WatchedLog(context.log(), strategy),
+                        new CheckedLog(context.log(), strategy),
                         context.forcesToDevice(),
                         context.ports().with(strategy),
-                        new WatchedListener(context.listener(), context.log(), strategy)));
+                        new CheckedListener(context.listener(), context.log(), strategy)));
     }
 
-    private final class WatchedLog implements MessageLog {
+    private final class CheckedLog implements MessageLog {
         private final MessageLog log;
-        private final SyncWatch strategy;
+        private final SyncStrategyObserver strategy;
 
-        WatchedLog(MessageLog log, SyncWatch strategy) {
+        CheckedLog(MessageLog log, SyncStrategyObserver strategy) {
             this.log = log;
             this.strategy = strategy;
         }
@@ -85,7 +89,7 @@ final class WatchedReplica implements ReplicationStrategy {
 
         @Override
         public void truncateSuffix(long lastIndexKept) {
-            check.cut(node, log, lastIndexKept);
+            check.checkTruncation(node, log, lastIndexKept);
             log.truncateSuffix(lastIndexKept);
         }
 
@@ -96,7 +100,7 @@ final class WatchedReplica implements ReplicationStrategy {
 
         @Override
         public void reset(long nextIndex, long nextPosition) {
-            check.cut(node, log, 0);
+            check.checkTruncation(node, log, 0);
             log.reset(nextIndex, nextPosition);
         }
 
@@ -116,13 +120,13 @@ final class WatchedReplica implements ReplicationStrategy {
         }
     }
 
-    private final class WatchedListener implements ReplicaListener {
+    private final class CheckedListener implements ReplicaListener {
         private final ReplicaListener listener;
         private final MessageLog log;
-        private final SyncWatch strategy;
+        private final SyncStrategyObserver strategy;
         private long checkedIndex;
 
-        WatchedListener(ReplicaListener listener, MessageLog log, SyncWatch strategy) {
+        CheckedListener(ReplicaListener listener, MessageLog log, SyncStrategyObserver strategy) {
             this.listener = listener;
             this.log = log;
             this.strategy = strategy;
@@ -137,7 +141,7 @@ final class WatchedReplica implements ReplicationStrategy {
 
         @Override
         public void onMaster(Term term) {
-            check.master(this, term);
+            check.checkSingleMaster(this, term);
             listener.onMaster(term);
         }
 
@@ -148,13 +152,13 @@ final class WatchedReplica implements ReplicationStrategy {
 
         @Override
         public void onAcknowledged(long position) {
-            check.answersEarly(node, log, position, strategy.isSync());
+            check.checkEarlyAcknowledgement(node, log, position, strategy.isSync());
             listener.onAcknowledged(position);
         }
 
         @Override
-        public void onDoubt(String why) {
-            listener.onDoubt(why);
+        public void onDoubt(String reason) {
+            listener.onDoubt(reason);
         }
 
         @Override

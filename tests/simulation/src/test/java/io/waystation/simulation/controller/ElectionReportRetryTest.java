@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** How long a new master tells the voters of its election. */
-final class TellingOfElectionsTest implements NodePorts {
+/** Tests how long a new master retries reporting its election to the voters. */
+final class ElectionReportRetryTest implements NodePorts {
     private static final NodeId MASTER = new NodeId("a");
     private static final NodeId VOTER = new NodeId("b");
     private static final long SECOND_NS = 1_000_000_000;
@@ -40,24 +40,24 @@ final class TellingOfElectionsTest implements NodePorts {
                     LeaseTimes.DEFAULT,
                     new SimulatedEnvironment(loop, clock, new SplittableRandom(1)),
                     this);
-    private boolean isVoterThere;
-    private int told;
+    private boolean isVoterReachable;
+    private int reportsSent;
 
     @Test
-    void endsWhenItIsKept() {
+    void stopsRetryingOnceRecorded() {
         beginToServe();
         loop.runUntil(3 * SECOND_NS);
-        int before = told;
-        isVoterThere = true;
+        int before = reportsSent;
+        isVoterReachable = true;
         loop.runUntil(60 * SECOND_NS);
-        assertEquals(before + 1, told);
+        assertEquals(before + 1, reportsSent);
     }
 
     @Test
-    void endsThoughNoVoterLeads() {
+    void stopsAfterTenAttemptsWithoutLeader() {
         beginToServe();
         loop.runUntil(60 * SECOND_NS);
-        assertEquals(10, told);
+        assertEquals(10, reportsSent);
     }
 
     private void beginToServe() {
@@ -72,8 +72,8 @@ final class TellingOfElectionsTest implements NodePorts {
     @Override
     public void send(NodeId to, Message message) {
         if (message instanceof Request request && request.command() instanceof NoteElection note) {
-            told++;
-            if (isVoterThere) {
+            reportsSent++;
+            if (isVoterReachable) {
                 node.receive(to, new Noted(note));
             }
         }

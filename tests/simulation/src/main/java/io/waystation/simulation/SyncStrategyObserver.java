@@ -8,26 +8,33 @@ import io.waystation.spi.replication.GroupOptions;
 
 import java.util.function.Consumer;
 
-/** Knows when a replica surely goes by strategy {@code sync}, by what it has been told. */
-final class SyncWatch extends ProxyMastership {
+/**
+ * Observes a replica's decisions to determine when it is certain to use the {@code sync} strategy.
+ */
+final class SyncStrategyObserver extends ProxyMastership {
     private static final String SYNC = "sync";
 
     private final SerialExecutor executor;
     private final String ownStrategy;
-    private boolean isTold;
+    private boolean isSyncDecided;
     private boolean isSync;
 
     /**
-     * @param executor of the replica
-     * @param ownStrategy by which it goes where it is told nothing about that
+     * Creates the observer.
+     *
+     * @param executor the replica's executor
+     * @param ownStrategy the strategy that applies if a decision names none
      */
-    SyncWatch(Mastership real, SerialExecutor executor, String ownStrategy) {
+    SyncStrategyObserver(Mastership real, SerialExecutor executor, String ownStrategy) {
         super(real);
         this.executor = executor;
         this.ownStrategy = ownStrategy;
     }
 
-    /** From when it has heard so until it is told otherwise. */
+    /**
+     * Returns true from the time the replica has processed a decision for sync until a decision for
+     * another strategy arrives.
+     */
     boolean isSync() {
         return isSync;
     }
@@ -37,14 +44,15 @@ final class SyncWatch extends ProxyMastership {
         super.join(
                 end,
                 decision -> {
-                    isTold =
+                    isSyncDecided =
                             SYNC.equals(
                                     decision.options()
                                             .getOrDefault(GroupOptions.STRATEGY, ownStrategy));
-                    isSync &= isTold;
+                    isSync &= isSyncDecided;
                     decisions.accept(decision);
-                    // Behind the task in which the replica hears it.
-                    executor.execute(() -> isSync = isTold);
+                    // This task is queued after the one in which the replica processes the
+                    // decision.
+                    executor.execute(() -> isSync = isSyncDecided);
                 });
     }
 }

@@ -15,37 +15,39 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * All that can be seen of a group, as text: two groups with the same texts are in the same state.
+ * The observable state of a group as text, so that two groups can be compared.
  *
- * @param table the store's state, byte for byte
- * @param view what the engine says: topics, groups, offsets
- * @param queues each queue's offsets and messages
+ * @param table the store's state table, byte for byte
+ * @param view the topics, consumer groups and offsets that the engine reports
+ * @param queues the offsets and messages of each queue
  */
-record StateOfGroup(List<String> table, List<String> view, List<String> queues) {
+record ObservedGroupState(List<String> table, List<String> view, List<String> queues) {
     private static final QueueIndex.Limits ALL =
             new QueueIndex.Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
-    static StateOfGroup of(Life life, Collection<Long> queues) {
-        return new StateOfGroup(
-                table(life.store()), view(life.engine().view()), queues(life.store(), queues));
+    static ObservedGroupState of(Incarnation incarnation, Collection<Long> queues) {
+        return new ObservedGroupState(
+                table(incarnation.store()),
+                view(incarnation.engine().view()),
+                queues(incarnation.store(), queues));
     }
 
-    void checkSameAs(StateOfGroup replayed) {
+    void checkSameAs(ObservedGroupState replayed) {
         compare(table, replayed.table);
         compare(view, replayed.view);
         compare(queues, replayed.queues);
     }
 
-    private static void compare(List<String> is, List<String> replayed) {
-        List<String> tooMany = new ArrayList<>(is);
-        tooMany.removeAll(replayed);
+    private static void compare(List<String> actual, List<String> replayed) {
+        List<String> unexpected = new ArrayList<>(actual);
+        unexpected.removeAll(replayed);
         List<String> missing = new ArrayList<>(replayed);
-        missing.removeAll(is);
+        missing.removeAll(actual);
         Violation.unless(
-                is.equals(replayed),
+                actual.equals(replayed),
                 Rule.STATE_IS_REPLAY,
                 "differs from a replay: has %s, lacks %s",
-                tooMany,
+                unexpected,
                 missing);
     }
 

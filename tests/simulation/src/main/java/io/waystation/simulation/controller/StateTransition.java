@@ -3,8 +3,10 @@ package io.waystation.simulation.controller;
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
 
-/** What a command makes of the controller's state; other rules than its own are a planted fault. */
+/**
+ * Applies a command to the controller's state. Tests replace the real transition to plant a bug.
+ */
 @FunctionalInterface
-public interface Rules {
+public interface StateTransition {
     ControllerState.Outcome apply(ControllerState state, ControllerCommand command);
 }

@@ -10,34 +10,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Gives commands about messages that wait: for their time, or for the end of a transaction. */
-final class WaitingWorkload {
+/** Submits random commands for scheduled and transactional messages. */
+final class PendingMessageWorkload {
     private static final int DELAY_MS_MAX = 150;
     private static final String PRODUCER_GROUP = "P";
 
-    private final Truth truth;
-    private final Promises promises;
+    private final Oracle oracle;
+    private final ReplyTracker replies;
     private final NodeClock clock;
     private final Workload workload;
     private final RandomGenerator random;
 
-    /** Those whose end was said before. */
-    private final List<TrueWaiting.Waiting> past = new ArrayList<>();
+    /** The half messages for which a commit or rollback was already requested. */
+    private final List<PendingMessageModel.PendingMessage> alreadyEnded = new ArrayList<>();
 
-    WaitingWorkload(
-            Truth truth,
-            Promises promises,
+    PendingMessageWorkload(
+            Oracle oracle,
+            ReplyTracker replies,
             NodeClock clock,
             Workload workload,
             RandomGenerator random) {
-        this.truth = truth;
-        this.promises = promises;
+        this.oracle = oracle;
+        this.replies = replies;
         this.clock = clock;
         this.workload = workload;
         this.random = random;
     }
 
-    void giveCommand(GroupEngine engine, SendProbe.Check check) {
+    void submitCommand(GroupEngine engine, SendProbe.Check check) {
         switch (random.nextInt(5)) {
             case 0, 1 -> sendTimer(engine, check);
             case 2 -> sendHalf(engine, check);
@@ -69,50 +69,51 @@ final class WaitingWorkload {
             MessageDraft draft) {
         engine.send(
                 new SendProbe(
-                                truth,
+                                oracle,
                                 check,
-                                promises,
+                                replies,
                                 topic,
                                 random.nextInt(4),
                                 List.of(draft),
                                 number)
-                        .waiting());
+                        .markPending());
     }
 
-    /** By the key that every second message has. */
+    /** Recalls a random scheduled message by its key. Only even-numbered messages have a key. */
     private void recall(GroupEngine engine) {
-        List<TrueWaiting.Waiting> timers =
-                waiting(false).stream().filter(each -> each.number() % 2 == 0).toList();
+        List<PendingMessageModel.PendingMessage> timers =
+                pendingMessages(false).stream().filter(each -> each.number() % 2 == 0).toList();
         if (timers.isEmpty()) {
             return;
         }
-        TrueWaiting.Waiting timer = timers.get(random.nextInt(timers.size()));
+        PendingMessageModel.PendingMessage timer = timers.get(random.nextInt(timers.size()));
         long number = timer.number();
-        truth.waiting().sayRecall(number);
+        oracle.pending().recordRecallRequest(number);
         engine.pending()
                 .recall(
                         timer.dueMs(),
                         Workload.keyOf(timer.topic(), number),
-                        promises.expect(
+                        replies.expect(
                                 "recall " + number,
-                                () -> truth.refuse(number),
-                                WaitingWorkload::nothing));
+                                () -> oracle.refuse(number),
+                                PendingMessageWorkload::ignoreRefusal));
     }
 
     /**
-     * As the producer says, now and then twice, or again much later, and now and then once this and
-     * once that.
+     * Commits or rolls back a random transaction. Occasionally repeats the request, at once or much
+     * later, possibly with the opposite outcome.
      */
     private void endTransaction(GroupEngine engine) {
-        List<TrueWaiting.Waiting> halves = random.nextInt(4) == 0 ? past : waiting(true);
+        List<PendingMessageModel.PendingMessage> halves =
+                random.nextInt(4) == 0 ? alreadyEnded : pendingMessages(true);
         if (halves.isEmpty()) {
             return;
         }
-        TrueWaiting.Waiting half = halves.get(random.nextInt(halves.size()));
-        past.add(half);
+        PendingMessageModel.PendingMessage half = halves.get(random.nextInt(halves.size()));
+        alreadyEnded.add(half);
         for (int left = random.nextInt(4) == 0 ? 2 : 1; left > 0; left--) {
             boolean isCommit = random.nextInt(3) > 0;
-            truth.waiting().sayEnd(half.position(), isCommit);
+            oracle.pending().recordEndRequest(half.position(), isCommit);
             engine.pending()
                     .endTransaction(
                             new TransactionEnd(
@@ -120,34 +121,37 @@ final class WaitingWorkload {
                                     PRODUCER_GROUP,
                                     isCommit,
                                     random.nextBoolean()),
-                            promises.expect(
+                            replies.expect(
                                     "end " + half.number() + (isCommit ? " commit" : " rollback"),
                                     () -> checkEnded(half.number(), isCommit),
-                                    WaitingWorkload::nothing));
+                                    PendingMessageWorkload::ignoreRefusal));
         }
     }
 
     private void checkEnded(long number, boolean isCommit) {
         if (isCommit) {
             Violation.unless(
-                    truth.isStored(number),
+                    oracle.isStored(number),
                     Violation.Rule.ACKNOWLEDGED_IS_COMMITTED,
                     "the transaction of message %s is committed, and the message not there",
                     number);
         } else {
-            truth.refuse(number);
+            oracle.refuse(number);
         }
     }
 
-    /** In the order of the log, for the seed to decide. */
-    private List<TrueWaiting.Waiting> waiting(boolean isHalf) {
-        List<TrueWaiting.Waiting> all = new ArrayList<>(truth.waiting().all());
+    /**
+     * Returns the pending half or scheduled messages in log order, so that the run is
+     * deterministic.
+     */
+    private List<PendingMessageModel.PendingMessage> pendingMessages(boolean isHalf) {
+        List<PendingMessageModel.PendingMessage> all = new ArrayList<>(oracle.pending().all());
         all.removeIf(each -> each.isHalf() != isHalf);
         all.sort((first, second) -> Long.compare(first.position(), second.position()));
         return all;
     }
 
-    private static void nothing(Refusal refusal) {
-        // Over, or for the next master.
+    private static void ignoreRefusal(Refusal refusal) {
+        // A refusal is expected if the message has already ended or the master has changed.
     }
 }

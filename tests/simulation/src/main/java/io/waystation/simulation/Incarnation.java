@@ -22,18 +22,21 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 
-/** The group on its node, from start to crash or stop. */
-final class Life implements GroupEvents {
+/** One incarnation of a group's engine on a node, from its start to its crash or stop. */
+final class Incarnation implements GroupEvents {
     static final GroupName GROUP = new GroupName("group-a");
     static final NodeId NODE = new NodeId("node-1");
     private static final ByteBuffer HOST =
             ByteBuffer.wrap(new byte[] {127, 0, 0, 1, 0, 0, 0x2A, (byte) 0x9F});
 
-    static final String GIVEN_UP = "TRANS_CHECK_MAX_TIME_TOPIC";
+    static final String DISCARDED_TRANSACTIONS_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
     static final int CHECKS_MAX = 3;
     static final long HALF_AGE_MS_MAX = 60_000;
 
-    /** Times are short, so that much becomes due in a run. */
+    /**
+     * Short delays and timeouts, so that many scheduled messages and transaction checks become due
+     * in one run.
+     */
     private static final GroupSetup.Pending PENDING =
             new GroupSetup.Pending(
                     List.of(1L, 5L, 10L),
@@ -41,8 +44,11 @@ final class Life implements GroupEvents {
                     1 << 20,
                     new GroupSetup.Transactions(50, 100, CHECKS_MAX, HALF_AGE_MS_MAX));
 
-    /** So long producers can be asked, twice, and then they cannot. */
-    private static final long PRESENCE_NS = 500_000_000;
+    /**
+     * The length of one period of producer availability. Producers are reachable for two periods
+     * and unreachable for the third.
+     */
+    private static final long PRODUCER_PERIOD_NS = 500_000_000;
 
     private static final int TASKS_MAX = 400;
     private static final int QUEUES_MAX = 4;
@@ -51,51 +57,51 @@ final class Life implements GroupEvents {
     private final GroupStore store;
     private final SerialExecutor executor;
     private final SerialExecutor reader;
-    private final Told told;
+    private final Listener listener;
     private final GroupEngine engine;
     private boolean isStopping;
     private boolean isStopped;
 
-    /** What others want to know of it. */
-    interface Told {
-        /** Nothing. */
-        Told NOTHING =
-                new Told() {
+    /** Receives the group events that the simulation needs. */
+    interface Listener {
+        /** Ignores all events. */
+        Listener NONE =
+                new Listener() {
                     @Override
-                    public void master() {
-                        // Nothing.
+                    public void onMaster() {
+                        // The event is ignored.
                     }
 
                     @Override
-                    public void expired(Life life, PopExpired expired) {
-                        // Nothing.
+                    public void onPopExpired(Incarnation incarnation, PopExpired expired) {
+                        // The event is ignored.
                     }
                 };
 
-        void master();
+        void onMaster();
 
-        void expired(Life life, PopExpired expired);
+        void onPopExpired(Incarnation incarnation, PopExpired expired);
 
-        /** Another replica's data has to take the place of this one's. */
-        default void rebuild(Life life) {
-            // The log of a group of one is the group's.
+        /** Called when this replica must be rebuilt from another replica's data. */
+        default void onRebuild(Incarnation incarnation) {
+            // A single-replica group is never rebuilt.
         }
     }
 
-    /** The life of a group of one. */
-    Life(SimulatedEnvironment environment, GroupStore store, Told told) {
-        this(NODE, List.of(NODE), environment, store, told);
+    /** Creates the incarnation of a single-replica group. */
+    Incarnation(SimulatedEnvironment environment, GroupStore store, Listener listener) {
+        this(NODE, List.of(NODE), environment, store, listener);
     }
 
-    Life(
+    Incarnation(
             NodeId node,
             List<NodeId> members,
             SimulatedEnvironment environment,
             GroupStore store,
-            Told told) {
+            Listener listener) {
         this.environment = environment;
         this.store = store;
-        this.told = told;
+        this.listener = listener;
         this.reader = environment.executor("reader", TASKS_MAX);
         this.executor = environment.executor("group-a", TASKS_MAX);
         GroupSetup setup =
@@ -121,12 +127,12 @@ final class Life implements GroupEvents {
         return store;
     }
 
-    /** Runs what may wait for the disk. */
+    /** Submits a task that may block on disk reads to the reader executor. */
     boolean read(Runnable task) {
         return reader.execute(task);
     }
 
-    /** A group of one takes part. */
+    /** Attaches the strategy of a single-replica group. */
     void attach(ReplicationStrategy strategy) {
         attach(strategy, ReplicaPorts.ALONE);
     }
@@ -139,7 +145,7 @@ final class Life implements GroupEvents {
         engine.detach();
     }
 
-    /** Asks the engine to stop; later {@link #isStopped}. */
+    /** Starts a graceful stop of the engine. {@link #isStopped} reports its completion. */
     void stop() {
         isStopping = true;
         engine.stop(() -> isStopped = true);
@@ -153,36 +159,36 @@ final class Life implements GroupEvents {
         return isStopped;
     }
 
-    /** After a stop. */
+    /** Closes the executors and the store after the engine has stopped. */
     void close() {
         reader.close();
         executor.close();
         store.close();
     }
 
-    /** Nothing of it runs any more; its store is the caller's to crash. */
+    /** Cancels all tasks of this incarnation. The caller must crash the store separately. */
     void crash() {
         environment.crash();
     }
 
     @Override
     public void onMaster(Term term) {
-        told.master();
+        listener.onMaster();
     }
 
     @Override
     public void onPopExpired(PopExpired expired) {
-        told.expired(this, expired);
+        listener.onPopExpired(this, expired);
     }
 
     @Override
     public void onRebuild(NodeId from) {
-        told.rebuild(this);
+        listener.onRebuild(this);
     }
 
     @Override
     public void onNotMaster() {
-        // Who sends finds out by trying.
+        // Senders detect the change when their commands are refused.
     }
 
     @Override
@@ -190,33 +196,35 @@ final class Life implements GroupEvents {
         Violation.unless(
                 store.queue(queue).nextOffset() > 0,
                 Rule.READ_IS_COMMITTED,
-                "queue %x is told to have a message and has none",
+                "queue %x reported an arrival but is empty",
                 queue);
     }
 
     @Override
-    public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> gone) {
-        // Compared as a whole when the group is at rest.
+    public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
+        // All topics are compared once the group is quiescent.
     }
 
     @Override
     public boolean mayAsk(String producerGroup) {
-        return environment.clock().monotonicNs() / PRESENCE_NS % 3 < 2;
+        return environment.clock().monotonicNs() / PRODUCER_PERIOD_NS % 3 < 2;
     }
 
     @Override
     public void onTransactionCheck(TransactionCheck check) {
-        // The checks are seen in the log; what producers say comes at any time.
+        // Transaction checks are verified from the log, and producers send outcomes at random
+        // times.
     }
 
     @Override
     public void onUnreadable(long position) {
-        throw new Violation(Rule.GROUP_LIVES, "what waits at " + position + " cannot be read");
+        throw new Violation(
+                Rule.GROUP_LIVES, "the pending message at " + position + " cannot be read");
     }
 
     @Override
     public void onTrimHeld(long keptBytes) {
-        // Only seen by those who look at the disk.
+        // A delayed trim affects only disk usage, which is not checked here.
     }
 
     @Override

@@ -1,0 +1,32 @@
+package io.waystation.simulation;
+
+import io.waystation.wire.message.StoredMessage;
+
+import java.nio.ByteBuffer;
+
+/**
+ * A committed message.
+ *
+ * @param position the log position of the message's entry
+ * @param bytes the message in its stored layout
+ */
+record CommittedMessage(
+        long queue, long offset, long position, long storeTimeMs, ByteBuffer bytes) {
+
+    /** Returns a view of a message in the stored layout. */
+    static StoredMessage view(ByteBuffer bytes) {
+        return new StoredMessage().wrap(bytes, bytes.position());
+    }
+
+    StoredMessage view() {
+        return view(bytes);
+    }
+
+    /**
+     * Returns the number that the simulation assigned to the message, which is stored at the start
+     * of its body.
+     */
+    long number() {
+        return view().body().getLong(0);
+    }
+}
