@@ -89,7 +89,7 @@ final class Oracle {
         for (long index = lastIndexKept + 1; index <= log.lastIndex(); index++) {
             recordDiscarded(log.frame(index));
         }
-        log.cutBehind(lastIndexKept);
+        log.truncateAfter(lastIndexKept);
         queues.clear();
         messages.clear();
         numbers.clear();

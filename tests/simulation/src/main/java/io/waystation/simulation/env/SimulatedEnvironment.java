@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What a node has from start to crash or stop. */
+/** The clock, randomness and executors of one simulated node incarnation. Not thread-safe. */
 public final class SimulatedEnvironment implements NodeEnvironment {
     private final EventLoop loop;
     private final NodeClock clock;
@@ -42,12 +42,12 @@ public final class SimulatedEnvironment implements NodeEnvironment {
         return executor;
     }
 
-    /** Nothing of this node runs before a time of the event loop. */
+    /** Suspends all executors of this node until the given event loop time. */
     public void freezeUntil(long timeNs) {
         frozenUntilNs = Math.max(frozenUntilNs, timeNs);
     }
 
-    /** Nothing of this node runs any more. */
+    /** Stops all executors of this node and discards their queued tasks. */
     public void crash() {
         executors.forEach(SimulatedExecutor::kill);
     }

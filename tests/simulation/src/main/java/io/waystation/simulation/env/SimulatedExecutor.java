@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Each task is an event of its own, a little after the one before. A task that throws ends the
- * simulation: in it nothing is expected to.
+ * A serial executor that runs each task as a separate event, after a short random delay. No task is
+ * expected to throw, so an exception ends the simulation.
  */
 final class SimulatedExecutor implements SerialExecutor {
     private static final int STEP_MAX_NS = 20_000;
@@ -58,7 +58,7 @@ final class SimulatedExecutor implements SerialExecutor {
                 delayNs,
                 () -> {
                     if (!isClosed && !isCancelled[0]) {
-                        // A timer is due even when the queue is at its bound.
+                        // A scheduled task is queued even if the queue is full.
                         tasks.addLast(() -> runUnlessCancelled(task, isCancelled));
                         if (!isStepping) {
                             isStepping = true;
@@ -89,7 +89,7 @@ final class SimulatedExecutor implements SerialExecutor {
         }
     }
 
-    /** As {@link #close}, but what is queued is lost. */
+    /** Closes the executor and discards the queued tasks instead of running them. */
     void kill() {
         isClosed = true;
         tasks.clear();

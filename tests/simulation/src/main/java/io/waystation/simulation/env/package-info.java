@@ -1,4 +1,7 @@
-/** Time, chance and threads of a simulated node: one event loop in virtual time. */
+/**
+ * The clocks, randomness and executors of a simulated node, driven by one event loop in virtual
+ * time.
+ */
 @NullMarked
 package io.waystation.simulation.env;
 

@@ -8,19 +8,19 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Between two nodes: each direction keeps its order. Messages wait while the direction is blocked;
- * all that is under way is lost when the connection is reset.
+ * A simulated connection between two nodes that preserves order in each direction. Messages are
+ * held while their direction is blocked, and all in-flight messages are lost on a reset.
  */
 final class Connection {
     private static final int LATENCY_MAX_NS = 500_000;
     private static final int LATE_ONE_IN = 50;
     private static final int LATE_MAX_NS = 20_000_000;
-    private static final int UNDER_WAY_MAX = 2000;
+    private static final int IN_FLIGHT_MAX = 2000;
 
     private final EventLoop loop;
     private final RandomGenerator random;
-    private final Direction forth = new Direction();
-    private final Direction back = new Direction();
+    private final Direction forward = new Direction();
+    private final Direction backward = new Direction();
     private final NodeId first;
     private boolean isUp;
     private long generation;
@@ -30,7 +30,7 @@ final class Connection {
         long lastSent;
         long lastArrivalNs;
         long delayNs;
-        int underWay;
+        int inFlight;
         boolean isBlocked;
     }
 
@@ -49,17 +49,20 @@ final class Connection {
         generation++;
     }
 
-    /** Nothing that was sent arrives any more. */
+    /** Closes the connection and drops all in-flight messages. */
     void reset() {
         isUp = false;
         generation++;
-        for (Direction direction : new Direction[] {forth, back}) {
+        for (Direction direction : new Direction[] {forward, backward}) {
             direction.held.clear();
-            direction.underWay = 0;
+            direction.inFlight = 0;
         }
     }
 
-    /** Nothing more is sent; what is under way from one end arrives until the time returned. */
+    /**
+     * Stops accepting messages, and returns the time by which the in-flight messages from the given
+     * node will have arrived.
+     */
     long close(NodeId from) {
         isUp = false;
         return Math.max(loop.nowNs(), from(from).lastArrivalNs);
@@ -67,10 +70,10 @@ final class Connection {
 
     boolean send(NodeId from, Runnable delivery) {
         Direction direction = from(from);
-        if (!isUp || direction.underWay >= UNDER_WAY_MAX) {
+        if (!isUp || direction.inFlight >= IN_FLIGHT_MAX) {
             return false;
         }
-        direction.underWay++;
+        direction.inFlight++;
         long number = ++direction.lastSent;
         if (direction.isBlocked) {
             direction.held.put(number, delivery);
@@ -80,7 +83,9 @@ final class Connection {
         return true;
     }
 
-    /** What is sent from now on takes so much longer, until {@link #unblock}. */
+    /**
+     * Adds a delay to all further messages from the given node, until {@link #unblock} is called.
+     */
     void slow(NodeId from, long delayNs) {
         from(from).delayNs = delayNs;
     }
@@ -116,13 +121,13 @@ final class Connection {
                     if (direction.isBlocked) {
                         direction.held.put(number, delivery);
                     } else {
-                        direction.underWay--;
+                        direction.inFlight--;
                         delivery.run();
                     }
                 });
     }
 
     private Direction from(NodeId node) {
-        return node.equals(first) ? forth : back;
+        return node.equals(first) ? forward : backward;
     }
 }

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Connects every node with every other, anew whenever it can. What a node sends arrives in order or
- * is lost with the connection, of which both ends are told, each in its own time; what went on
- * different connections arrives in any order.
+ * A simulated full-mesh network that reconnects automatically. Messages on one connection arrive in
+ * order or are lost with the connection, and each end is notified of the loss after its own random
+ * delay. There is no ordering between connections. Not thread-safe.
  */
 public final class SimulatedNetwork {
     private static final int RETRY_NS = 10_000_000;
@@ -26,11 +26,11 @@ public final class SimulatedNetwork {
 
     private final EventLoop loop;
     private final RandomGenerator random;
-    private final Map<NodeId, Plugged> processes = new TreeMap<>();
+    private final Map<NodeId, NodeProcess> processes = new TreeMap<>();
     private final Map<Pair, Connection> connections = new HashMap<>();
     private long lastNumber;
 
-    /** Two nodes, the lower id first. */
+    /** An unordered pair of nodes, stored with the lower id first. */
     private record Pair(NodeId first, NodeId second) {
         static Pair of(NodeId one, NodeId other) {
             return one.compareTo(other) < 0 ? new Pair(one, other) : new Pair(other, one);
@@ -38,11 +38,11 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * A process on a node.
+     * A process running on a node.
      *
-     * @param number tells it from those before
+     * @param number distinguishes the process from earlier ones on the same node
      */
-    private record Plugged(long number, Consumer<NodeId> disconnected) {}
+    private record NodeProcess(long number, Consumer<NodeId> disconnected) {}
 
     public SimulatedNetwork(EventLoop loop, RandomGenerator random) {
         this.loop = loop;
@@ -50,12 +50,12 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * A process starts on a node, and is connected with all others.
+     * Registers a process that starts on a node, and connects it to all other nodes.
      *
-     * @param disconnected told of connections that are gone
+     * @param disconnected called with the peer's id when a connection is lost
      */
     public void plug(NodeId node, Consumer<NodeId> disconnected) {
-        processes.put(node, new Plugged(++lastNumber, disconnected));
+        processes.put(node, new NodeProcess(++lastNumber, disconnected));
         for (NodeId other : processes.keySet()) {
             if (!other.equals(node)) {
                 reset(node, other);
@@ -64,9 +64,10 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * The process of a node ends.
+     * Removes a node's process from the network.
      *
-     * @param isSilent whether the others find out only by themselves: the machine is gone, too
+     * @param isSilent whether the machine fails too, so that its peers notice only after a
+     *     keep-alive timeout
      */
     public void unplug(NodeId node, boolean isSilent) {
         processes.remove(node);
@@ -93,12 +94,12 @@ public final class SimulatedNetwork {
     /**
      * Sends a message.
      *
-     * @param delivery run where it arrives
-     * @return false when there is no connection, or no room on it
+     * @param delivery the action to run when the message arrives
+     * @return false if there is no connection or too many messages are in flight
      */
     public boolean send(NodeId from, NodeId to, Runnable delivery) {
-        Plugged sender = processes.get(from);
-        Plugged receiver = processes.get(to);
+        NodeProcess sender = processes.get(from);
+        NodeProcess receiver = processes.get(to);
         if (sender == null) {
             return false;
         }
@@ -112,7 +113,7 @@ public final class SimulatedNetwork {
                         });
     }
 
-    /** From now on nothing passes in one direction; after a while the connection may be reset. */
+    /** Blocks all traffic in one direction. The connection may be reset after a random delay. */
     public void block(NodeId from, NodeId to) {
         connection(from, to).block(from);
         if (random.nextInt(3) > 0) {
@@ -126,7 +127,7 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** From now on all takes longer in one direction, until it is {@link #unblock}ed. */
+    /** Delays all traffic in one direction until {@link #unblock} is called. */
     public void slow(NodeId from, NodeId to, long delayNs) {
         connection(from, to).slow(from, delayNs);
     }
@@ -135,7 +136,7 @@ public final class SimulatedNetwork {
         connection(from, to).unblock(from);
     }
 
-    /** Everything passes again. */
+    /** Removes all blocks and delays between the running nodes. */
     public void heal() {
         List<NodeId> nodes = new ArrayList<>(processes.keySet());
         for (NodeId from : nodes) {
@@ -147,7 +148,7 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** Whether messages pass both ways now. */
+    /** Returns whether messages can currently pass in both directions. */
     public boolean isOpen(NodeId one, NodeId other) {
         Connection connection = connection(one, other);
         return one.equals(other)
@@ -168,15 +169,15 @@ public final class SimulatedNetwork {
         connection.reset();
         long noticeOne = random.nextInt(NOTICE_MAX_NS);
         long noticeOther = random.nextInt(NOTICE_MAX_NS);
-        tell(one, other, noticeOne);
-        tell(other, one, noticeOther);
+        notifyDisconnect(one, other, noticeOne);
+        notifyDisconnect(other, one, noticeOther);
         loop.after(
                 Math.max(noticeOne, noticeOther) + 1 + random.nextInt(RETRY_NS),
                 () -> connect(one, other));
     }
 
-    private void tell(NodeId node, NodeId peer, long delayNs) {
-        Plugged process = processes.get(node);
+    private void notifyDisconnect(NodeId node, NodeId peer, long delayNs) {
+        NodeProcess process = processes.get(node);
         if (process != null) {
             loop.after(
                     delayNs,

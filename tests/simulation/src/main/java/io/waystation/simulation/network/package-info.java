@@ -1,4 +1,4 @@
-/** A network between simulated nodes: late, one-way, cut off, reset. */
+/** A simulated network with delays, one-way and full partitions, and connection resets. */
 @NullMarked
 package io.waystation.simulation.network;
 

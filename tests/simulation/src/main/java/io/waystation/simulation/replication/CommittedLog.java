@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The truth that checkers compare with: what the strategy has committed, in order. It stands for
- * the other replicas of the group: it outlives crashes, and never takes anything back.
+ * The reference log for the checkers: all committed frames, in order. It stands in for the group's
+ * other replicas, so it survives crashes. Only an unclean election removes frames.
  */
 public final class CommittedLog {
     private final List<LogFrame> frames = new ArrayList<>();
@@ -26,7 +26,9 @@ public final class CommittedLog {
     private long endPosition;
 
     /**
-     * @param observer sees each record when it is committed
+     * Creates an empty log.
+     *
+     * @param observer called for each record when it is committed
      */
     public CommittedLog(Consumer<BatchRecord> observer) {
         this.observer = observer;
@@ -36,22 +38,22 @@ public final class CommittedLog {
         return frames.size();
     }
 
-    /** Behind the last committed record. */
+    /** Returns the end position of the last committed record. */
     public long endPosition() {
         return endPosition;
     }
 
-    /** The committed frame at an index from 1 to {@link #lastIndex}. */
+    /** Returns the committed frame at an index from 1 to {@link #lastIndex}. */
     public LogFrame frame(long index) {
         return frames.get((int) index - 1);
     }
 
-    /** The committed records, in order. */
+    /** Returns the committed records in order. */
     public List<BatchRecord> records() {
         return records;
     }
 
-    /** The committed record that covers a position; null when none does. */
+    /** Returns the committed record that contains a position, or null if there is none. */
     public @Nullable BatchRecord recordAt(long position) {
         int low = 0;
         int high = records.size() - 1;
@@ -69,7 +71,7 @@ public final class CommittedLog {
         return null;
     }
 
-    /** A new mastership of the group. */
+    /** Starts a new term for the group and returns it. */
     Term nextTerm() {
         term = term.equals(Term.NONE) ? Term.of(0, 0, 1) : term.next();
         return term;
@@ -86,8 +88,8 @@ public final class CommittedLog {
         }
     }
 
-    /** Takes back what is behind an index: an unclean election does that. */
-    public void cutBehind(long lastIndexKept) {
+    /** Removes the frames after {@code lastIndexKept}, as an unclean election does. */
+    public void truncateAfter(long lastIndexKept) {
         frames.subList((int) lastIndexKept, frames.size()).clear();
         long kept = frames.stream().filter(frame -> frame.kind() == FrameKind.RECORD).count();
         records.subList((int) kept, records.size()).clear();

@@ -20,34 +20,34 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * One life of the group's replica. What it hears later than its time (a forced append, a timer of
- * an earlier mastership) is told by the number of the mastership and ignored.
+ * One incarnation of a {@link DelayedStrategy} replica. Late callbacks, such as an fsync or a timer
+ * of an earlier mastership, are recognized by a role change counter and ignored.
  */
 final class DelayedReplica implements Replica {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedReplica.class);
     private static final int COMMIT_DELAY_MAX_NS = 8_000_000;
-    private static final int REIGN_MAX_NS = 150_000_000;
+    private static final int MASTERSHIP_MAX_NS = 150_000_000;
     private static final int VACANCY_MAX_NS = 16_000_000;
-    private static final int LATE_NEWS_ONE_IN = 4;
+    private static final int LATE_NOTIFICATION_ONE_IN = 4;
     private static final int LATE_MAX_NS = 30_000_000;
-    private static final int FRAME_OF_OWN_ONE_IN = 30;
-    private static final byte[] OF_OWN = {1, 2, 3};
-    private static final int OF_OTHERS_MAX = 3;
+    private static final int CONFIGURATION_FRAME_ONE_IN = 30;
+    private static final byte[] CONFIGURATION_PAYLOAD = {1, 2, 3};
+    private static final int OTHER_MASTER_RECORDS_MAX = 3;
 
     private final ReplicaContext context;
     private final EventLoop loop;
     private final RandomGenerator random;
     private final CommittedLog committed;
-    private final OtherMaster others;
-    private final DelayedStrategy.Chances chances;
+    private final OtherMaster otherMaster;
+    private final DelayedStrategy.Chances faultRates;
     private final Runnable whenRefused;
     private final MessageLog log;
 
     private State state = State.NEW;
     private Term term = Term.NONE;
-    private int changes;
+    private int roleChanges;
     private long durableIndex;
-    private long toldAtNs = -1;
+    private long notifiedAtNs = -1;
 
     private enum State {
         NEW,
@@ -62,15 +62,15 @@ final class DelayedReplica implements Replica {
             EventLoop loop,
             RandomGenerator random,
             CommittedLog committed,
-            OtherMaster others,
-            DelayedStrategy.Chances chances,
+            OtherMaster otherMaster,
+            DelayedStrategy.Chances faultRates,
             Runnable whenRefused) {
         this.context = context;
         this.loop = loop;
         this.random = random;
         this.committed = committed;
-        this.others = others;
-        this.chances = chances;
+        this.otherMaster = otherMaster;
+        this.faultRates = faultRates;
         this.whenRefused = whenRefused;
         this.log = context.log();
     }
@@ -78,33 +78,34 @@ final class DelayedReplica implements Replica {
     @Override
     public void start() {
         durableIndex = log.bounds().lastIndex();
-        beSlave();
+        becomeSlave();
     }
 
     @Override
     public void propose(Term proposedIn, BatchRecord record) {
         try {
-            take(proposedIn, record);
+            accept(proposedIn, record);
         } catch (WaystationException e) {
             whenRefused.run();
             throw e;
         }
     }
 
-    private void take(Term proposedIn, BatchRecord record) {
+    private void accept(Term proposedIn, BatchRecord record) {
         if (state != State.MASTER || !proposedIn.equals(term)) {
             throw new WaystationException(Category.RETRY, "Not master in term " + proposedIn);
         }
-        if (random.nextInt(chances.proposalRefusedOneIn()) == 0) {
+        if (random.nextInt(faultRates.proposalRefusedOneIn()) == 0) {
             throw new WaystationException(Category.RETRY, "Not now");
         }
         LogFrame frame = frame(FrameKind.RECORD, record.bytes());
-        if (random.nextInt(FRAME_OF_OWN_ONE_IN) == 0) {
-            ByteBuffer ofOwn = ByteBuffer.wrap(OF_OWN);
+        if (random.nextInt(CONFIGURATION_FRAME_ONE_IN) == 0) {
+            ByteBuffer payload = ByteBuffer.wrap(CONFIGURATION_PAYLOAD);
             append(
                     List.of(
                             frame,
-                            new LogFrame(frame.index() + 1, term, FrameKind.CONFIGURATION, ofOwn)));
+                            new LogFrame(
+                                    frame.index() + 1, term, FrameKind.CONFIGURATION, payload)));
         } else {
             append(List.of(frame));
         }
@@ -112,7 +113,7 @@ final class DelayedReplica implements Replica {
 
     @Override
     public void receive(NodeId from, ByteBuffer message) {
-        throw new IllegalStateException("a message from " + from + ", but there is nobody");
+        throw new IllegalStateException("a message from " + from + ", but the group has no peers");
     }
 
     @Override
@@ -126,37 +127,41 @@ final class DelayedReplica implements Replica {
 
     private void append(List<LogFrame> frames) {
         long index = frames.getLast().index();
-        int change = changes;
-        log.append(frames, () -> forced(index, change));
+        int change = roleChanges;
+        log.append(frames, () -> onDurable(index, change));
     }
 
-    private void forced(long index, int change) {
-        if (change != changes || state == State.CLOSED) {
+    private void onDurable(long index, int change) {
+        if (change != roleChanges || state == State.CLOSED) {
             return;
         }
         durableIndex = Math.max(durableIndex, index);
         switch (state) {
-            case ELECTED -> rule();
+            case ELECTED -> becomeMaster();
             case MASTER -> commitSoon(index, change);
             case NEW, SLAVE, CLOSED -> {}
         }
     }
 
-    /** The engine hears of things in their order, but perhaps late, and then of many at once. */
-    private void tell(Runnable news) {
-        long delayNs = random.nextInt(LATE_NEWS_ONE_IN) == 0 ? random.nextInt(LATE_MAX_NS) : 0;
-        boolean isOvertaking = toldAtNs >= loop.nowNs() || delayNs > 0;
-        toldAtNs = Math.max(toldAtNs, loop.nowNs() + delayNs);
-        if (isOvertaking) {
-            loop.after(toldAtNs - loop.nowNs(), () -> tellNow(news));
+    /**
+     * Notifies the engine in order, but occasionally late, so that several notifications arrive
+     * together.
+     */
+    private void notifyEngine(Runnable notification) {
+        long delayNs =
+                random.nextInt(LATE_NOTIFICATION_ONE_IN) == 0 ? random.nextInt(LATE_MAX_NS) : 0;
+        boolean isDeferred = notifiedAtNs >= loop.nowNs() || delayNs > 0;
+        notifiedAtNs = Math.max(notifiedAtNs, loop.nowNs() + delayNs);
+        if (isDeferred) {
+            loop.after(notifiedAtNs - loop.nowNs(), () -> notifyEngineNow(notification));
         } else {
-            tellNow(news);
+            notifyEngineNow(notification);
         }
     }
 
-    private void tellNow(Runnable news) {
+    private void notifyEngineNow(Runnable notification) {
         if (state != State.CLOSED) {
-            news.run();
+            notification.run();
         }
     }
 
@@ -164,7 +169,7 @@ final class DelayedReplica implements Replica {
         loop.after(
                 random.nextInt(COMMIT_DELAY_MAX_NS),
                 () -> {
-                    if (change == changes && state == State.MASTER) {
+                    if (change == roleChanges && state == State.MASTER) {
                         commit(index);
                     }
                 });
@@ -173,46 +178,56 @@ final class DelayedReplica implements Replica {
     private void commit(long index) {
         if (index > committed.lastIndex()) {
             committed.commit(log, index);
-            tell(() -> context.listener().onCommitted(index));
+            notifyEngine(() -> context.listener().onCommitted(index));
         }
     }
 
-    /** Is no longer master, or never was; the tail may lose its end, or be committed by others. */
-    private void beSlave() {
+    /**
+     * Becomes a slave. The uncommitted tail may later be truncated, or committed by another master.
+     */
+    private void becomeSlave() {
         state = State.SLAVE;
-        changes++;
+        roleChanges++;
         Term last = term;
         long index = committed.lastIndex();
-        tell(() -> context.listener().onSlave(last, null));
-        tell(() -> context.listener().onCommitted(index));
+        notifyEngine(() -> context.listener().onSlave(last, null));
+        notifyEngine(() -> context.listener().onCommitted(index));
         int half = VACANCY_MAX_NS / 2;
-        later(random.nextInt(half), State.SLAVE, this::hear);
-        later(half + random.nextInt(half), State.SLAVE, this::stand);
+        later(random.nextInt(half), State.SLAVE, this::simulateOtherMaster);
+        later(half + random.nextInt(half), State.SLAVE, this::winElection);
     }
 
-    /** While another node is master: nothing is heard, or commits, or it has its own records. */
-    private void hear() {
+    /**
+     * Simulates another node's mastership by one of three random outcomes: no event, a commit of
+     * part of the tail, or replication of that master's records.
+     */
+    private void simulateOtherMaster() {
         switch (random.nextInt(4)) {
             case 0 -> {}
             case 1 -> {
-                long open = durableIndex - committed.lastIndex();
-                if (open > 0) {
-                    commit(committed.lastIndex() + random.nextLong(open + 1));
+                long uncommitted = durableIndex - committed.lastIndex();
+                if (uncommitted > 0) {
+                    commit(committed.lastIndex() + random.nextLong(uncommitted + 1));
                 }
             }
-            default -> obey();
+            default -> followOtherMaster();
         }
     }
 
-    /** Another master's log replaces the tail; each of its frames commits all before it. */
-    private void obey() {
-        cutTail();
+    /**
+     * Follows another master, whose log replaces the tail. Each of its frames commits all earlier
+     * ones.
+     */
+    private void followOtherMaster() {
+        truncateTail();
         term = committed.nextTerm();
-        follow(frame(FrameKind.NO_OP, ByteBuffer.allocate(0)), random.nextInt(OF_OTHERS_MAX + 1));
+        follow(
+                frame(FrameKind.NO_OP, ByteBuffer.allocate(0)),
+                random.nextInt(OTHER_MASTER_RECORDS_MAX + 1));
     }
 
     private void follow(LogFrame frame, int more) {
-        int change = changes;
+        int change = roleChanges;
         try {
             log.append(List.of(frame), () -> followed(frame.index(), change, more));
         } catch (WaystationException e) {
@@ -221,60 +236,65 @@ final class DelayedReplica implements Replica {
     }
 
     private void followed(long index, int change, int more) {
-        if (change != changes || state != State.SLAVE) {
+        if (change != roleChanges || state != State.SLAVE) {
             return;
         }
         durableIndex = Math.max(durableIndex, index);
         commit(index);
         if (more > 0) {
-            BatchRecord record = others.write(log.bounds().endPosition());
+            BatchRecord record = otherMaster.write(log.bounds().endPosition());
             if (record != null) {
                 follow(frame(FrameKind.RECORD, record.bytes()), more - 1);
             }
         }
     }
 
-    private void cutTail() {
-        long open = log.bounds().lastIndex() - committed.lastIndex();
-        if (open > 0 && random.nextInt(3) > 0) {
-            long kept = random.nextBoolean() ? 0 : random.nextLong(open + 1);
+    private void truncateTail() {
+        long uncommitted = log.bounds().lastIndex() - committed.lastIndex();
+        if (uncommitted > 0 && random.nextInt(3) > 0) {
+            long kept = random.nextBoolean() ? 0 : random.nextLong(uncommitted + 1);
             log.truncateSuffix(committed.lastIndex() + kept);
             durableIndex = Math.min(durableIndex, log.bounds().lastIndex());
         }
     }
 
-    /** Is elected: the log as it is now gets committed by a first frame of the new term. */
-    private void stand() {
-        cutTail();
+    /**
+     * Wins an election and appends the first frame of the new term, which commits the existing log.
+     */
+    private void winElection() {
+        truncateTail();
         state = State.ELECTED;
-        changes++;
+        roleChanges++;
         term = committed.nextTerm();
         try {
             append(List.of(frame(FrameKind.NO_OP, ByteBuffer.allocate(0))));
         } catch (WaystationException e) {
             LOG.debug("Not elected: {}", e.getMessage());
-            beSlave();
+            becomeSlave();
         }
     }
 
-    private void rule() {
+    private void becomeMaster() {
         state = State.MASTER;
         commit(log.bounds().lastIndex());
-        Term mine = term;
-        tell(() -> context.listener().onMaster(mine));
-        if (chances.losesMastership()) {
-            later(random.nextInt(REIGN_MAX_NS), State.MASTER, this::beSlave);
+        Term electedTerm = term;
+        notifyEngine(() -> context.listener().onMaster(electedTerm));
+        if (faultRates.losesMastership()) {
+            later(random.nextInt(MASTERSHIP_MAX_NS), State.MASTER, this::becomeSlave);
         }
     }
 
-    /** Does something on the group's executor, unless mastership has changed by then. */
+    /**
+     * Schedules an action on the group's executor. The action is skipped if the role has changed by
+     * then.
+     */
     private void later(long delayNs, State expected, Runnable action) {
-        int change = changes;
+        int change = roleChanges;
         context.executor()
                 .schedule(
                         delayNs,
                         () -> {
-                            if (change == changes && state == expected) {
+                            if (change == roleChanges && state == expected) {
                                 action.run();
                             }
                         });

@@ -10,51 +10,52 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A strategy for one replica that behaves, by chance, as one of many does: commits come late and in
- * lumps, mastership is lost and comes back under a new term, and what was not committed by then is
- * cut off in whole or in part, or is committed after all, or is replaced by what another master
- * wrote.
+ * A single-replica strategy that randomly imitates a member of a replicated group. Commits arrive
+ * late and in batches, and mastership is lost and regained under a new term. The uncommitted tail
+ * is then truncated fully or partly, committed after all, or replaced by another master's records.
  */
 public final class DelayedStrategy implements ReplicationStrategy {
     private final EventLoop loop;
     private final RandomGenerator random;
     private final CommittedLog committed;
-    private final OtherMaster others;
-    private final Chances chances;
+    private final OtherMaster otherMaster;
+    private final Chances faultRates;
     private final Runnable whenRefused;
     private final List<Replica> open = new ArrayList<>();
 
     /**
-     * How often something happens.
+     * The frequency of injected faults.
      *
-     * @param losesMastership whether it ever does
-     * @param proposalRefusedOneIn one proposal in so many is not taken
+     * @param losesMastership whether the replica ever loses its mastership
+     * @param proposalRefusedOneIn on average, one in this many proposals is refused
      */
     public record Chances(boolean losesMastership, int proposalRefusedOneIn) {
-        /** A group in bad weather. */
+        /** Frequent mastership changes and occasional refused proposals. */
         public static final Chances ROUGH = new Chances(true, 100);
 
-        /** A group in which all goes well. */
+        /** No mastership changes and practically no refused proposals. */
         public static final Chances CALM = new Chances(false, Integer.MAX_VALUE);
     }
 
     /**
-     * @param committed what was committed before; what this strategy commits is added
-     * @param others writes records while this replica is not master
-     * @param whenRefused runs whenever a proposal is not taken
+     * Creates the strategy.
+     *
+     * @param committed the reference log, to which this strategy adds the frames that it commits
+     * @param otherMaster writes records while this replica is not master
+     * @param whenRefused runs whenever a proposal is refused
      */
     public DelayedStrategy(
             EventLoop loop,
             RandomGenerator random,
             CommittedLog committed,
-            OtherMaster others,
-            Chances chances,
+            OtherMaster otherMaster,
+            Chances faultRates,
             Runnable whenRefused) {
         this.loop = loop;
         this.random = random;
         this.committed = committed;
-        this.others = others;
-        this.chances = chances;
+        this.otherMaster = otherMaster;
+        this.faultRates = faultRates;
         this.whenRefused = whenRefused;
     }
 
@@ -66,12 +67,13 @@ public final class DelayedStrategy implements ReplicationStrategy {
     @Override
     public Replica open(ReplicaContext context) {
         Replica replica =
-                new DelayedReplica(context, loop, random, committed, others, chances, whenRefused);
+                new DelayedReplica(
+                        context, loop, random, committed, otherMaster, faultRates, whenRefused);
         open.add(replica);
         return replica;
     }
 
-    /** Its replicas do nothing any more: their node has crashed. */
+    /** Closes all replicas of this strategy because their node has crashed. */
     public void crash() {
         open.forEach(Replica::close);
     }

@@ -4,18 +4,18 @@ import io.waystation.spi.log.BatchRecord;
 
 import org.jspecify.annotations.Nullable;
 
-/** Writes what a master on another node would write. */
+/** Supplies the records that a master on another node would write. */
 @FunctionalInterface
 public interface OtherMaster {
 
-    /** No other node is ever master. */
+    /** Writes no records. */
     OtherMaster NONE = position -> null;
 
     /**
-     * A record that follows all that is committed.
+     * Builds a record that follows the committed log.
      *
-     * @param position where the log ends
-     * @return null when it has nothing to write
+     * @param position the end position of the log
+     * @return the record, or null if there is nothing to write
      */
     @Nullable BatchRecord write(long position);
 }

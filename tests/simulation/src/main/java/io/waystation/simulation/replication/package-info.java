@@ -1,4 +1,4 @@
-/** Strategy {@code delayed}: a group whose commits come late and whose tails get lost. */
+/** The {@code delayed} test strategy, which delays commits and loses uncommitted log tails. */
 @NullMarked
 package io.waystation.simulation.replication;
 

@@ -1,20 +1,23 @@
 package io.waystation.simulation.store;
 
-/** How a simulated disk does: fast or slow, full or not. For one thread. */
+/** Controls the latency and the free space of a simulated disk. Not thread-safe. */
 public interface DiskBehaviour {
-    /** Whether the disk is full for this append. */
+    /** Returns whether the next append fails because the disk is full. */
     boolean refusesAppend();
 
-    /** Runs a task when what was appended before is forced: now or later, in the order of calls. */
-    void force(Runnable whenForced);
+    /**
+     * Simulates an fsync of all earlier appends and then runs the task, either immediately or
+     * later. Tasks run in call order.
+     */
+    void force(Runnable onDurable);
 
-    /** Whether to write the tables now. */
+    /** Returns whether the tables should be checkpointed now. */
     boolean checkpoints();
 
-    /** Whether a read would need no disk. */
+    /** Returns whether a read is served from memory. */
     boolean isInMemory();
 
-    /** A disk that does all at once. */
+    /** A disk that completes every operation immediately and is never full. */
     DiskBehaviour IMMEDIATE =
             new DiskBehaviour() {
                 @Override
@@ -23,8 +26,8 @@ public interface DiskBehaviour {
                 }
 
                 @Override
-                public void force(Runnable whenForced) {
-                    whenForced.run();
+                public void force(Runnable onDurable) {
+                    onDurable.run();
                 }
 
                 @Override

@@ -4,16 +4,16 @@ import io.waystation.simulation.env.EventLoop;
 
 import java.util.random.RandomGenerator;
 
-/** A disk whose speed and room are by chance. */
+/** A disk with seeded random latency and occasional disk-full failures. */
 public final class SeededDiskBehaviour implements DiskBehaviour {
-    private static final int FORCE_MAX_NS = 3_000_000;
+    private static final int FSYNC_MAX_NS = 3_000_000;
     private static final int REFUSE_ONE_IN = 200;
     private static final int AT_ONCE_ONE_IN = 4;
     private static final int CHECKPOINT_ONE_IN = 30;
 
     private final EventLoop loop;
     private final RandomGenerator random;
-    private long forcedAtNs;
+    private long syncedAtNs;
 
     public SeededDiskBehaviour(EventLoop loop, RandomGenerator random) {
         this.loop = loop;
@@ -26,13 +26,13 @@ public final class SeededDiskBehaviour implements DiskBehaviour {
     }
 
     @Override
-    public void force(Runnable whenForced) {
-        boolean isIdle = forcedAtNs < loop.nowNs();
+    public void force(Runnable onDurable) {
+        boolean isIdle = syncedAtNs < loop.nowNs();
         if (isIdle && random.nextInt(AT_ONCE_ONE_IN) == 0) {
-            whenForced.run();
+            onDurable.run();
         } else {
-            forcedAtNs = Math.max(forcedAtNs, loop.nowNs() + 1 + random.nextInt(FORCE_MAX_NS));
-            loop.after(forcedAtNs - loop.nowNs(), whenForced);
+            syncedAtNs = Math.max(syncedAtNs, loop.nowNs() + 1 + random.nextInt(FSYNC_MAX_NS));
+            loop.after(syncedAtNs - loop.nowNs(), onDurable);
         }
     }
 

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** What is left of a store when its process or machine stops. For one thread. */
+/** The persistent data of a store, which outlives its process. Not thread-safe. */
 final class SimulatedDisk {
     final Tables tables;
     final Map<String, byte[]> meta;
     final List<StoredFrame> frames;
 
-    /** Frames behind this index are not forced yet. */
+    /** The index of the last fsynced frame. */
     long durableIndex;
 
-    /** Of the next frame when there are none. */
+    /** The index of the next frame to append. */
     long nextIndex = 1;
 
     long nextPosition;
@@ -35,7 +35,7 @@ final class SimulatedDisk {
         this.frames = frames;
     }
 
-    /** A copy of what has been applied, and of the log up to there. */
+    /** Returns a copy of the applied state and the log, with all frames marked as durable. */
     SimulatedDisk snapshot() {
         SimulatedDisk copy =
                 new SimulatedDisk(tables.copy(), new HashMap<>(meta), new ArrayList<>(frames));
@@ -66,8 +66,8 @@ final class SimulatedDisk {
         lastTerm = frame.term();
     }
 
-    /** What was appended up to this frame, and not cut off since, is forced. */
-    void forced(long number) {
+    /** Marks the remaining frames up to the given append sequence number as durable. */
+    void markDurable(long number) {
         for (StoredFrame frame : frames.reversed()) {
             if (frame.number() <= number) {
                 durableIndex = Math.max(durableIndex, frame.index());
@@ -76,30 +76,30 @@ final class SimulatedDisk {
         }
     }
 
-    void cutBehind(long lastIndexKept) {
+    void truncateAfter(long lastIndexKept) {
         while (lastIndex() > lastIndexKept) {
-            StoredFrame cut = frames.removeLast();
-            nextIndex = cut.index();
-            nextPosition = frames.isEmpty() ? cut.position() : frames.getLast().endPosition();
+            StoredFrame removed = frames.removeLast();
+            nextIndex = removed.index();
+            nextPosition = frames.isEmpty() ? removed.position() : frames.getLast().endPosition();
         }
         lastTerm = frames.isEmpty() ? lastTerm : frames.getLast().term();
         durableIndex = Math.min(durableIndex, lastIndexKept);
     }
 
-    void cutBefore(long firstIndexKept) {
+    void truncateBefore(long firstIndexKept) {
         while (!frames.isEmpty() && frames.getFirst().index() < firstIndexKept) {
             frames.removeFirst();
         }
     }
 
     /**
-     * A crash: of the frames that were not forced some may be there, the first ones; what was
-     * applied last may be gone from the tables, and will be applied again from the log.
+     * Simulates a crash. Only a random prefix of the unsynced frames survives. The tables may lose
+     * their latest changes, which are then applied again from the log.
      */
     void crash(RandomGenerator random) {
-        long unforced = lastIndex() - durableIndex;
-        if (unforced > 0) {
-            cutBehind(durableIndex + random.nextLong(unforced + 1));
+        long unsynced = lastIndex() - durableIndex;
+        if (unsynced > 0) {
+            truncateAfter(durableIndex + random.nextLong(unsynced + 1));
         }
         durableIndex = lastIndex();
         tables.loseTail(random);

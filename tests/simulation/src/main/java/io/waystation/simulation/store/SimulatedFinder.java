@@ -8,7 +8,7 @@ import java.util.NavigableMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/** Finds what is applied and not trimmed. */
+/** Looks up messages that are applied and not trimmed. */
 final class SimulatedFinder implements MessageFinder {
     private final Tables tables;
 
@@ -18,11 +18,11 @@ final class SimulatedFinder implements MessageFinder {
 
     @Override
     public boolean at(long position, MessageSink sink) {
-        StoredMessage message = shown().get(position);
+        StoredMessage message = visible().get(position);
         if (message == null) {
             return false;
         }
-        SimulatedQueueIndex.show(message, sink);
+        SimulatedQueueIndex.deliver(message, sink);
         return true;
     }
 
@@ -39,7 +39,7 @@ final class SimulatedFinder implements MessageFinder {
 
     @Override
     public void byKey(long keyHash, long fromMs, long toMs, LongPredicate position) {
-        for (StoredMessage message : shown().descendingMap().values()) {
+        for (StoredMessage message : visible().descendingMap().values()) {
             boolean isMatch =
                     message.hasKey(keyHash)
                             && message.storeTimeMs() >= fromMs
@@ -52,13 +52,13 @@ final class SimulatedFinder implements MessageFinder {
 
     @Override
     public long earliestStoreTimeMs() {
-        NavigableMap<Long, StoredMessage> shown = shown();
-        return shown.isEmpty() ? -1 : shown.firstEntry().getValue().storeTimeMs();
+        NavigableMap<Long, StoredMessage> messages = visible();
+        return messages.isEmpty() ? -1 : messages.firstEntry().getValue().storeTimeMs();
     }
 
     @Override
     public long positionAt(long timeMs) {
-        for (StoredMessage message : shown().values()) {
+        for (StoredMessage message : visible().values()) {
             if (message.storeTimeMs() >= timeMs) {
                 return message.position();
             }
@@ -68,11 +68,11 @@ final class SimulatedFinder implements MessageFinder {
 
     @Override
     public long positionKeeping(long bytesMax) {
-        Long found = shown().ceilingKey(tables.appliedPosition - bytesMax);
+        Long found = visible().ceilingKey(tables.appliedPosition - bytesMax);
         return found == null ? tables.appliedPosition : found;
     }
 
-    private NavigableMap<Long, StoredMessage> shown() {
+    private NavigableMap<Long, StoredMessage> visible() {
         return tables.byPosition.tailMap(tables.trimmedPosition, true);
     }
 }

@@ -22,7 +22,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** A store over a simulated disk, from opening to crash or close. */
+/** A store on a simulated disk, valid until it crashes or is closed. Not thread-safe. */
 public final class SimulatedGroupStore implements GroupStore {
     private final SimulatedDisk disk;
     private final DiskBehaviour behaviour;
@@ -74,7 +74,10 @@ public final class SimulatedGroupStore implements GroupStore {
         }
     }
 
-    /** What is applied has to be what the log holds: else a restart would find something else. */
+    /**
+     * Checks that the applied record matches the log, because a restart would otherwise rebuild a
+     * different state.
+     */
     private void checkIsLogged(long index, @Nullable BatchRecord record) {
         Check.that(index <= disk.lastIndex(), "%s applied, %s logged", index, disk.lastIndex());
         StoredFrame frame = disk.frame(index);
@@ -123,14 +126,14 @@ public final class SimulatedGroupStore implements GroupStore {
     }
 
     @Override
-    public void snapshot(Path folder) {
+    public void snapshot(Path directory) {
         checkOpen();
-        snapshots.accept(folder, disk.snapshot());
+        snapshots.accept(directory, disk.snapshot());
     }
 
     @Override
-    public BackupSummary backup(Path folder, BackupOrigin origin, BackupProgress progress) {
-        throw new UnsupportedOperationException("nothing here is a file");
+    public BackupSummary backup(Path directory, BackupOrigin origin, BackupProgress progress) {
+        throw new UnsupportedOperationException("a simulated store has no files to back up");
     }
 
     @Override
@@ -144,7 +147,7 @@ public final class SimulatedGroupStore implements GroupStore {
         }
     }
 
-    /** As a crash leaves it: nothing is written any more. */
+    /** Closes the store without flushing, as a crash does. */
     void abandon() {
         isClosed = true;
         log.close();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The log over a simulated disk: forced some time after each append, in order. */
+/** A log on a simulated disk. Fsyncs complete in order, after a delay. */
 final class SimulatedMessageLog implements MessageLog {
     private final SimulatedDisk disk;
     private final DiskBehaviour behaviour;
@@ -53,7 +53,7 @@ final class SimulatedMessageLog implements MessageLog {
         behaviour.force(
                 () -> {
                     if (!isClosed) {
-                        disk.forced(last);
+                        disk.markDurable(last);
                         durable.run();
                     }
                 });
@@ -110,13 +110,13 @@ final class SimulatedMessageLog implements MessageLog {
                 "truncated to %s, but %s is applied",
                 lastIndexKept,
                 disk.tables.appliedIndex);
-        disk.cutBehind(lastIndexKept);
+        disk.truncateAfter(lastIndexKept);
     }
 
     @Override
     public void truncatePrefix(long firstIndexKept) {
         checkOpen();
-        disk.cutBefore(Math.min(firstIndexKept, disk.tables.checkpointIndex() + 1));
+        disk.truncateBefore(Math.min(firstIndexKept, disk.tables.checkpointIndex() + 1));
     }
 
     @Override
@@ -132,8 +132,8 @@ final class SimulatedMessageLog implements MessageLog {
 
     @Override
     public @Nullable LogFrame read(long index) {
-        boolean isThere = index >= disk.firstIndex() && index <= disk.lastIndex();
-        return isThere && !disk.frames.isEmpty() ? disk.frame(index).toLogFrame() : null;
+        boolean isInRange = index >= disk.firstIndex() && index <= disk.lastIndex();
+        return isInRange && !disk.frames.isEmpty() ? disk.frame(index).toLogFrame() : null;
     }
 
     @Override

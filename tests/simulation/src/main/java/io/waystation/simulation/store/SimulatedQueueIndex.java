@@ -10,9 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** One queue as applied. */
+/** The index of one queue's applied messages. */
 final class SimulatedQueueIndex implements QueueIndex {
-    private static final byte GONE = (byte) 0xEE;
+    private static final byte POISON_BYTE = (byte) 0xEE;
 
     private final Tables tables;
     private final long queue;
@@ -36,7 +36,7 @@ final class SimulatedQueueIndex implements QueueIndex {
 
     @Override
     public long nextOffset() {
-        return Math.max(end(), tables.holes.isEmpty() ? 0 : tables.holes.lastKey());
+        return Math.max(end(), tables.gaps.isEmpty() ? 0 : tables.gaps.lastKey());
     }
 
     private long end() {
@@ -46,7 +46,7 @@ final class SimulatedQueueIndex implements QueueIndex {
 
     @Override
     public @Nullable Hole holeFrom(long offset) {
-        Long end = tables.holes.higherKey(offset);
+        Long end = tables.gaps.higherKey(offset);
         if (end == null) {
             return null;
         }
@@ -75,11 +75,11 @@ final class SimulatedQueueIndex implements QueueIndex {
             if (message.offset() < next) {
                 continue;
             }
-            boolean isWanted = tags.test(message.tagsHash());
+            boolean matchesTags = tags.test(message.tagsHash());
             boolean isFull =
                     scanned == limits.scannedMax()
                             || count == limits.messagesMax()
-                            || (isWanted
+                            || (matchesTags
                                     && count > 0
                                     && bytes + message.message().length > limits.bytesMax());
             if (isFull) {
@@ -87,7 +87,7 @@ final class SimulatedQueueIndex implements QueueIndex {
             }
             scanned++;
             next = message.offset() + 1;
-            if (isWanted && show(message, sink)) {
+            if (matchesTags && deliver(message, sink)) {
                 count++;
                 bytes += message.message().length;
             }
@@ -95,12 +95,16 @@ final class SimulatedQueueIndex implements QueueIndex {
         return new QueueRead(next < end() ? next : Math.max(next, nextOffset()), count);
     }
 
-    /** Shows a copy, and spoils it after: it is valid for as long as the sink runs. */
-    static boolean show(StoredMessage message, MessageSink sink) {
+    /**
+     * Passes a copy of the message to the sink and overwrites it afterwards, because the buffer is
+     * valid only during the call.
+     */
+    static boolean deliver(StoredMessage message, MessageSink sink) {
         byte[] bytes = message.message().clone();
-        boolean isTaken = sink.accept(message.offset(), ByteBuffer.wrap(bytes).asReadOnlyBuffer());
-        Arrays.fill(bytes, GONE);
-        return isTaken;
+        boolean isAccepted =
+                sink.accept(message.offset(), ByteBuffer.wrap(bytes).asReadOnlyBuffer());
+        Arrays.fill(bytes, POISON_BYTE);
+        return isAccepted;
     }
 
     @Override

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.Map;
 
-/** The state as applied. */
+/** A read view of the applied state. */
 final class SimulatedStateTable implements StateTable {
     private final Tables tables;
 

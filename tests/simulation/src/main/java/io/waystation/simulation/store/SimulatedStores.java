@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 
-/** Simulated disks by folder; they outlive the stores that are opened on them. */
+/**
+ * Provides stores on simulated disks, one disk per directory. A disk outlives the stores that are
+ * opened on it. Not thread-safe.
+ */
 public final class SimulatedStores implements GroupStoreProvider {
     private final Map<Path, SimulatedDisk> disks = new HashMap<>();
     private final Map<Path, SimulatedGroupStore> open = new HashMap<>();
@@ -28,28 +31,28 @@ public final class SimulatedStores implements GroupStoreProvider {
     }
 
     @Override
-    public SimulatedGroupStore open(GroupName group, Path folder) {
-        SimulatedDisk disk = disks.computeIfAbsent(folder, path -> new SimulatedDisk());
+    public SimulatedGroupStore open(GroupName group, Path directory) {
+        SimulatedDisk disk = disks.computeIfAbsent(directory, path -> new SimulatedDisk());
         if (disk.isOpen) {
-            throw new WaystationException(Category.ERROR, folder + " is open already");
+            throw new WaystationException(Category.ERROR, directory + " is open already");
         }
         disk.isOpen = true;
         SimulatedGroupStore store =
                 new SimulatedGroupStore(disk, behaviour, observer, this::keepSnapshot);
-        open.put(folder, store);
+        open.put(directory, store);
         return store;
     }
 
-    /** Loses what a crash of the machine may lose; the open store is of no use any more. */
-    public void crash(Path folder, RandomGenerator random) {
-        Objects.requireNonNull(open.remove(folder)).abandon();
-        Objects.requireNonNull(disks.get(folder)).crash(random);
+    /** Simulates a machine crash, which may lose unsynced data. The open store becomes unusable. */
+    public void crash(Path directory, RandomGenerator random) {
+        Objects.requireNonNull(open.remove(directory)).abandon();
+        Objects.requireNonNull(disks.get(directory)).crash(random);
     }
 
-    /** The disk is replaced by an empty one; the store on it must have crashed or been closed. */
-    public void wipe(Path folder) {
-        SimulatedDisk gone = disks.remove(folder);
-        Check.that(gone == null || !gone.isOpen, "%s is wiped while it is open", folder);
+    /** Replaces the disk with an empty one. Its store must have crashed or been closed. */
+    public void wipe(Path directory) {
+        SimulatedDisk removed = disks.remove(directory);
+        Check.that(removed == null || !removed.isOpen, "%s is wiped while it is open", directory);
     }
 
     /** Copies a disk as it is now, replacing an earlier copy. */
@@ -57,15 +60,18 @@ public final class SimulatedStores implements GroupStoreProvider {
         disks.put(to, disks.getOrDefault(from, new SimulatedDisk()).snapshot());
     }
 
-    /** The term of a frame that a crash would leave; null when it may leave none at this index. */
-    public @Nullable Term durableTerm(Path folder, long index) {
-        SimulatedDisk disk = disks.get(folder);
+    /**
+     * Returns the term of the frame at an index, or null if no frame there is guaranteed to survive
+     * a crash.
+     */
+    public @Nullable Term durableTerm(Path directory, long index) {
+        SimulatedDisk disk = disks.get(directory);
         return disk == null || index < disk.firstIndex() || index > disk.durableIndex
                 ? null
                 : disk.frame(index).term();
     }
 
-    private void keepSnapshot(Path folder, SimulatedDisk copy) {
-        Check.input(disks.putIfAbsent(folder, copy) == null, "%s is there already", folder);
+    private void keepSnapshot(Path directory, SimulatedDisk copy) {
+        Check.input(disks.putIfAbsent(directory, copy) == null, "%s is there already", directory);
     }
 }

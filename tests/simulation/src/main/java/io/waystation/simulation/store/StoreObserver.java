@@ -4,7 +4,7 @@ import io.waystation.spi.log.BatchRecord;
 
 import org.jspecify.annotations.Nullable;
 
-/** Sees what is done to a store, to check it. */
+/** Observes the operations on a store so that they can be checked. */
 @FunctionalInterface
 public interface StoreObserver {
     /** Called before a frame is applied. */

@@ -7,12 +7,12 @@ import io.waystation.spi.log.LogFrame;
 import java.nio.ByteBuffer;
 
 /**
- * A frame on the disk.
+ * A frame on the simulated disk.
  *
- * @param number of the append, over all frames there ever were
- * @param position where its record starts, or would start if it had one
+ * @param number the append sequence number, which is never reused
+ * @param position the position at which the frame's record starts, or would start if it had one
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 record StoredFrame(
         long number, long index, Term term, FrameKind kind, byte[] payload, long position) {
 
@@ -20,7 +20,7 @@ record StoredFrame(
         return kind == FrameKind.RECORD ? position + payload.length : position;
     }
 
-    /** A copy: what a reader does to it harms nobody. */
+    /** Returns a copy that the reader may safely modify. */
     LogFrame toLogFrame() {
         return new LogFrame(index, term, kind, ByteBuffer.wrap(payload.clone()));
     }

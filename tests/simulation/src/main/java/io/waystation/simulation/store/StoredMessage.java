@@ -3,10 +3,10 @@ package io.waystation.simulation.store;
 /**
  * An applied message.
  *
- * @param position of its entry
- * @param message in the stored layout
+ * @param position the log position of the message's entry
+ * @param message the message's bytes in the stored layout
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 record StoredMessage(
         long offset,
         long position,

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * State and messages, as applied, with a way back: the last steps can be undone as a crash does
- * that finds them unwritten. Nothing is ever removed for a trim, only no longer shown.
+ * The applied state and messages, with an undo log so that a crash can lose the changes since the
+ * last checkpoint. Trimming only hides messages and never removes them.
  */
 final class Tables {
     private static final int NEVER = -1;
@@ -33,10 +33,10 @@ final class Tables {
     final NavigableMap<Long, StoredMessage> byPosition = new TreeMap<>();
     final NavigableMap<Long, OtherEntry> others = new TreeMap<>();
 
-    /** Where each hole begins, by where it ends. */
-    final NavigableMap<Long, Long> holes = new TreeMap<>();
+    /** The start position of each offset gap, keyed by its end position. */
+    final NavigableMap<Long, Long> gaps = new TreeMap<>();
 
-    private final Deque<Step> undo = new ArrayDeque<>();
+    private final Deque<UndoRecord> undo = new ArrayDeque<>();
 
     long appliedIndex;
     long appliedPosition;
@@ -44,11 +44,11 @@ final class Tables {
     long trimmedPosition;
     private long trimmedWhenApplied;
 
-    /** Of another kind than a message. */
+    /** A log entry that is not a message. */
     record OtherEntry(int kind, ByteBuffer body) {}
 
-    /** What a step changed, as it was before. */
-    private record Step(
+    /** The undo information for one applied frame. */
+    private record UndoRecord(
             List<Map.Entry<byte[], byte @Nullable []>> state,
             List<Long> queues,
             long appliedPosition,
@@ -61,7 +61,7 @@ final class Tables {
         queues.forEach((queue, messages) -> copy.queues.put(queue, new ArrayList<>(messages)));
         copy.byPosition.putAll(byPosition);
         copy.others.putAll(others);
-        copy.holes.putAll(holes);
+        copy.gaps.putAll(gaps);
         copy.appliedIndex = appliedIndex;
         copy.appliedPosition = appliedPosition;
         copy.lastStoreTimeMs = lastStoreTimeMs;
@@ -71,37 +71,37 @@ final class Tables {
     }
 
     void apply(@Nullable BatchRecord record, StateChanges changes) {
-        Step step =
-                new Step(
+        UndoRecord undoRecord =
+                new UndoRecord(
                         new ArrayList<>(),
                         new ArrayList<>(),
                         appliedPosition,
                         lastStoreTimeMs,
                         trimmedWhenApplied);
-        undo.add(step);
+        undo.add(undoRecord);
         appliedIndex++;
         trimmedWhenApplied = trimmedPosition;
         if (record != null) {
             if (record.contains(EntryKind.HOLE)) {
-                holes.put(record.position(), appliedPosition);
+                gaps.put(record.position(), appliedPosition);
             }
-            index(record, step);
+            index(record, undoRecord);
             appliedPosition = record.endPosition();
             lastStoreTimeMs = record.storeTimeMs();
         }
         changes.visit(
                 (key, value, isNew) -> {
                     Check.that(!isNew || !state.containsKey(key), "a new key is there");
-                    change(key.clone(), value, step);
+                    change(key.clone(), value, undoRecord);
                 });
     }
 
-    private void change(byte[] key, byte @Nullable [] value, Step step) {
+    private void change(byte[] key, byte @Nullable [] value, UndoRecord undoRecord) {
         byte @Nullable [] old = value == null ? state.remove(key) : state.put(key, value.clone());
-        step.state().add(new AbstractMap.SimpleEntry<>(key, old));
+        undoRecord.state().add(new AbstractMap.SimpleEntry<>(key, old));
     }
 
-    private void index(BatchRecord record, Step step) {
+    private void index(BatchRecord record, UndoRecord undoRecord) {
         BatchRecord.Entries entries = record.entries();
         while (entries.next()) {
             if (entries.kind() == EntryKind.MESSAGE) {
@@ -109,7 +109,7 @@ final class Tables {
                 StoredMessage message = message(record, entries);
                 queue(queue).add(message);
                 byPosition.put(message.position(), message);
-                step.queues().add(queue);
+                undoRecord.queues().add(queue);
             } else {
                 others.put(
                         entries.position(),
@@ -138,13 +138,15 @@ final class Tables {
         return bytes;
     }
 
-    /** Holds nothing, as if everything before were applied and trimmed. */
+    /**
+     * Clears the tables, as if the log were applied and trimmed up to the given index and position.
+     */
     void reset(long index, long position) {
         state.clear();
         queues.clear();
         byPosition.clear();
         others.clear();
-        holes.clear();
+        gaps.clear();
         undo.clear();
         appliedIndex = index;
         appliedPosition = position;
@@ -157,14 +159,14 @@ final class Tables {
         return queues.computeIfAbsent(queue, number -> new ArrayList<>());
     }
 
-    /** Steps up to an index are written: they can no longer be undone. */
+    /** Makes the changes up to an index durable, so that they can no longer be undone. */
     void checkpoint(long index) {
         while (checkpointIndex() < index) {
             undo.removeFirst();
         }
     }
 
-    /** What is applied and surely still is after a crash. */
+    /** Returns the last applied index that is guaranteed to survive a crash. */
     long checkpointIndex() {
         return appliedIndex - undo.size();
     }
@@ -177,22 +179,22 @@ final class Tables {
         trimmedPosition = trimmedWhenApplied;
     }
 
-    private void undo(Step step) {
-        for (Map.Entry<byte[], byte @Nullable []> change : step.state().reversed()) {
+    private void undo(UndoRecord undoRecord) {
+        for (Map.Entry<byte[], byte @Nullable []> change : undoRecord.state().reversed()) {
             if (change.getValue() == null) {
                 state.remove(change.getKey());
             } else {
                 state.put(change.getKey(), change.getValue());
             }
         }
-        for (long queue : step.queues().reversed()) {
+        for (long queue : undoRecord.queues().reversed()) {
             byPosition.remove(queue(queue).removeLast().position());
         }
         appliedIndex--;
-        appliedPosition = step.appliedPosition();
+        appliedPosition = undoRecord.appliedPosition();
         others.tailMap(appliedPosition, true).clear();
-        holes.tailMap(appliedPosition, true).clear();
-        lastStoreTimeMs = step.lastStoreTimeMs();
-        trimmedWhenApplied = step.trimmedWhenApplied();
+        gaps.tailMap(appliedPosition, true).clear();
+        lastStoreTimeMs = undoRecord.lastStoreTimeMs();
+        trimmedWhenApplied = undoRecord.trimmedWhenApplied();
     }
 }

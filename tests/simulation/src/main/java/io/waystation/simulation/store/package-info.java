@@ -1,4 +1,6 @@
-/** A store in memory that obeys the SPI, with a disk that crashes as a real one may. */
+/**
+ * An in-memory implementation of the store SPI, on a simulated disk with realistic crash behaviour.
+ */
 @NullMarked
 package io.waystation.simulation.store;
 

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** What the simulated network promises: order, and loss only with the connection. */
+/**
+ * Tests that the simulated network preserves order and loses messages only with their connection.
+ */
 class SimulatedNetworkTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
@@ -22,79 +24,79 @@ class SimulatedNetworkTest {
 
     private final EventLoop loop = new EventLoop();
     private final SimulatedNetwork network = new SimulatedNetwork(loop, new SplittableRandom(1));
-    private final List<String> told = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
     private final List<Integer> arrived = new ArrayList<>();
 
     SimulatedNetworkTest() {
-        network.plug(A, peer -> told.add("a lost " + peer));
-        network.plug(B, peer -> told.add("b lost " + peer));
+        network.plug(A, peer -> events.add("a lost " + peer));
+        network.plug(B, peer -> events.add("b lost " + peer));
         loop.runUntil(SECOND_NS);
-        told.clear();
+        events.clear();
     }
 
     @Test
-    void keepsTheOrderOfADirection() {
+    void preservesOrderInOneDirection() {
         send(0, 200);
-        pass();
+        advanceOneSecond();
         assertEquals(IntStream.range(0, 200).boxed().toList(), arrived);
-        assertEquals(List.of(), told);
+        assertEquals(List.of(), events);
     }
 
     @Test
-    void holdsBackWhatIsBlockedAndKeepsItsOrder() {
+    void holdsBlockedMessagesAndPreservesOrder() {
         send(0, 10);
         network.block(A, B);
         send(10, 20);
-        assertTrue(network.send(B, A, () -> told.add("the other way")));
+        assertTrue(network.send(B, A, () -> events.add("the other way")));
         loop.runUntil(loop.nowNs() + SECOND_NS / 10);
         assertEquals(List.of(), arrived);
-        assertEquals(List.of("the other way"), told);
+        assertEquals(List.of("the other way"), events);
         network.unblock(A, B);
         loop.runUntil(loop.nowNs() + SECOND_NS / 10);
         assertEquals(IntStream.range(0, 20).boxed().toList(), arrived);
     }
 
     @Test
-    void losesWhatIsUnderWayWithTheConnectionAndTellsBothEnds() {
+    void resetDropsInFlightMessagesAndNotifiesBothEnds() {
         send(0, 5);
-        network.plug(B, peer -> told.add("b again lost " + peer));
-        pass();
+        network.plug(B, peer -> events.add("b again lost " + peer));
+        advanceOneSecond();
         assertEquals(List.of(), arrived);
-        assertEquals(List.of("a lost b", "b again lost a"), told.stream().sorted().toList());
+        assertEquals(List.of("a lost b", "b again lost a"), events.stream().sorted().toList());
         send(5, 6);
-        pass();
-        assertEquals(List.of(5), arrived, "it is connected again by itself");
+        advanceOneSecond();
+        assertEquals(List.of(5), arrived, "the nodes reconnect automatically");
     }
 
     @Test
-    void deliversWhatAProcessSentBeforeItEnded() {
+    void deliversMessagesSentBeforeProcessExit() {
         network.send(B, A, () -> arrived.add(7));
         network.unplug(B, false);
         assertFalse(network.send(B, A, () -> arrived.add(8)));
-        pass();
+        advanceOneSecond();
         assertEquals(List.of(7), arrived);
-        assertEquals(List.of("a lost b"), told);
+        assertEquals(List.of("a lost b"), events);
     }
 
     @Test
-    void letsTheOthersWaitWhenAMachineEndsSilently() {
+    void detectsMachineFailureOnlyAfterTimeout() {
         network.unplug(B, true);
-        assertTrue(network.send(A, B, () -> arrived.add(1)), "it does not know yet");
+        assertTrue(network.send(A, B, () -> arrived.add(1)), "the sender has not noticed yet");
         loop.runUntil(loop.nowNs() + SECOND_NS / 3);
-        assertEquals(List.of(), told);
+        assertEquals(List.of(), events);
         loop.runUntil(loop.nowNs() + 4 * SECOND_NS);
-        assertEquals(List.of("a lost b"), told);
+        assertEquals(List.of("a lost b"), events);
         assertEquals(List.of(), arrived);
     }
 
     @Test
-    void takesNoMoreThanItsBound() {
-        int taken = 0;
+    void limitsInFlightMessages() {
+        int accepted = 0;
         while (network.send(A, B, () -> {})) {
-            taken++;
+            accepted++;
         }
-        assertEquals(2000, taken);
-        pass();
+        assertEquals(2000, accepted);
+        advanceOneSecond();
         assertTrue(network.send(A, B, () -> {}));
     }
 
@@ -105,7 +107,7 @@ class SimulatedNetworkTest {
         }
     }
 
-    private void pass() {
+    private void advanceOneSecond() {
         loop.runUntil(loop.nowNs() + SECOND_NS);
     }
 }

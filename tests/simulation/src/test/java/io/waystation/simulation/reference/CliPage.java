@@ -20,10 +20,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** {@code docs/reference/cli.md}. */
+/** Generates {@code docs/reference/cli.md}. */
 final class CliPage {
 
-    /** Options that many commands share are described once, under this title. */
+    /**
+     * The section title for each base class whose options many commands share. These options are
+     * described only once.
+     */
     private static final Map<Class<?>, String> SHARED =
             Map.of(ClusterCommand.class, "Client options", ConsoleCommand.class, "API options");
 
@@ -91,7 +94,7 @@ final class CliPage {
         children(command).forEach(child -> command(child, heading + "#"));
     }
 
-    /** Includes the options of the type's mixins. */
+    /** Returns whether the argument is declared by the type or by one of its mixins. */
     private static boolean isDeclaredBy(Class<?> type, ArgSpec argument) {
         Class<?> owner = ((Member) argument.userObject()).getDeclaringClass();
         return owner == type
@@ -105,7 +108,7 @@ final class CliPage {
                                 argument ->
                                         List.of(
                                                 Markdown.code(syntax(argument)),
-                                                need(argument),
+                                                requiredLabel(argument),
                                                 Markdown.text(
                                                         String.join(" ", argument.description()))))
                         .toList(),
@@ -122,7 +125,7 @@ final class CliPage {
         return argument.paramLabel() + (argument.isMultiValue() ? "..." : "");
     }
 
-    private static String need(ArgSpec argument) {
+    private static String requiredLabel(ArgSpec argument) {
         if (argument.group() != null) {
             return argument.group().multiplicity().min() > 0 ? "one of these" : "";
         }

@@ -11,7 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The generated files match the declarations. With {@code -Dwaystation.write=true}, rewrites them.
+ * Checks that the generated files match the declarations. With {@code -Dwaystation.write=true},
+ * rewrites the files.
  */
 final class ReferenceTest {
 

@@ -8,7 +8,7 @@ import io.waystation.spi.settings.catalog.SettingsCatalog;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** {@code docs/reference/settings.md}. */
+/** Generates {@code docs/reference/settings.md}. */
 final class SettingsPage {
 
     private SettingsPage() {}

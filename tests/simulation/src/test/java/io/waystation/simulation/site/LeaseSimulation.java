@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The real lease holder, quorum and voters in virtual time, with partitions, delays, restarts and
- * clock drift. The two logs are modelled as byte counts.
+ * Runs the real site lease holder, quorum and voters in virtual time, with partitions, delays,
+ * restarts and clock drift. The two logs are modelled as byte counts.
  */
 final class LeaseSimulation {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -29,7 +29,7 @@ final class LeaseSimulation {
     private static final long LOSS_MAX = 1_000;
     private static final SiteEpoch EPOCH = new SiteEpoch(7, 1, "a", 0, 0, -1);
 
-    /** Faults in the protocol that the checks must find. */
+    /** Deliberate protocol bugs that the checks must detect. */
     enum Bug {
         NONE,
         VOTES_NOT_DURABLE,
@@ -38,7 +38,7 @@ final class LeaseSimulation {
         LOSS_NOT_CHECKED
     }
 
-    enum Cable {
+    enum NetworkLink {
         PRIMARY_MIRROR,
         PRIMARY_WITNESS,
         MIRROR_WITNESS
@@ -51,7 +51,7 @@ final class LeaseSimulation {
     private final EventLoop loop = new EventLoop();
     private final SplittableRandom random;
     private final Bug bug;
-    private final Set<Cable> cut = new HashSet<>();
+    private final Set<NetworkLink> brokenLinks = new HashSet<>();
     private final List<Machine> voters;
     private LeaseHolder holder;
     private SiteAuthority.Permit permit;
@@ -74,19 +74,20 @@ final class LeaseSimulation {
         every(
                 4 * SECOND,
                 () -> {
-                    Cable cable = Cable.values()[random.nextInt(Cable.values().length)];
+                    NetworkLink link =
+                            NetworkLink.values()[random.nextInt(NetworkLink.values().length)];
                     switch (random.nextInt(6)) {
                         case 0 -> voters.get(random.nextInt(voters.size())).restart();
                         case 1 -> restartPrimary();
-                        case 2, 3 -> cut.add(cable);
-                        default -> cut.remove(cable);
+                        case 2, 3 -> brokenLinks.add(link);
+                        default -> brokenLinks.remove(link);
                     }
                 });
         return this;
     }
 
-    LeaseSimulation cut(Cable... cables) {
-        cut.addAll(List.of(cables));
+    LeaseSimulation partition(NetworkLink... links) {
+        brokenLinks.addAll(List.of(links));
         return this;
     }
 
@@ -98,7 +99,9 @@ final class LeaseSimulation {
     private void restartPrimary() {
         holder =
                 new LeaseHolder(
-                        quorum(Cable.PRIMARY_WITNESS, Cable.PRIMARY_MIRROR), loop::nowNs, LEASE_NS);
+                        quorum(NetworkLink.PRIMARY_WITNESS, NetworkLink.PRIMARY_MIRROR),
+                        loop::nowNs,
+                        LEASE_NS);
         permit = new SiteAuthority.Permit(1, 0, 0);
     }
 
@@ -119,14 +122,17 @@ final class LeaseSimulation {
                 violations.add("both sites write");
             }
         }
-        if (!isPromoted && !cut.contains(Cable.PRIMARY_MIRROR)) {
+        if (!isPromoted && !brokenLinks.contains(NetworkLink.PRIMARY_MIRROR)) {
             mirrored = written;
         }
     }
 
-    /** Tries all the time: safety must not depend on when the mirror suspects the primary. */
+    /**
+     * Attempts a failover. It is called continuously, because safety must not depend on when the
+     * mirror suspects the primary.
+     */
     private void tryFailover() {
-        SiteQuorum quorum = quorum(Cable.MIRROR_WITNESS, null);
+        SiteQuorum quorum = quorum(NetworkLink.MIRROR_WITNESS, null);
         if (bug == Bug.WITNESS_NOT_ASKED) {
             quorum =
                     new SiteQuorum(
@@ -150,7 +156,7 @@ final class LeaseSimulation {
                                 });
     }
 
-    private SiteQuorum quorum(Cable toWitness, Cable toMirror) {
+    private SiteQuorum quorum(NetworkLink toWitness, NetworkLink toMirror) {
         return new SiteQuorum(
                 voters.getFirst().over(toWitness),
                 voters.stream().skip(1).map(voter -> voter.over(toMirror)).toList());
@@ -182,22 +188,22 @@ final class LeaseSimulation {
                             bug == Bug.PROMISE_TOO_SHORT ? LEASE_NS / 2 : LEASE_NS);
         }
 
-        SiteQuorum.Member over(Cable cable) {
+        SiteQuorum.Member over(NetworkLink link) {
             return ballot -> {
                 CompletableFuture<Vote> result = new CompletableFuture<>();
                 loop.after(5 * SECOND, () -> result.complete(Vote.UNREACHABLE));
                 deliver(
-                        cable,
+                        link,
                         () -> {
                             Vote vote = voter.vote(ballot);
-                            deliver(cable, () -> result.complete(vote));
+                            deliver(link, () -> result.complete(vote));
                         });
                 return result;
             };
         }
 
-        private void deliver(Cable cable, Runnable arrival) {
-            if (!cut.contains(cable)) {
+        private void deliver(NetworkLink link, Runnable arrival) {
+            if (!brokenLinks.contains(link)) {
                 loop.after(
                         random.nextLong(random.nextInt(50) == 0 ? 15 * SECOND : SECOND / 20),
                         arrival);

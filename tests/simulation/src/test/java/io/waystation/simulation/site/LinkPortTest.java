@@ -61,7 +61,7 @@ class LinkPortTest {
         LinkKeys keys = load(SharedLinkKey.create(directory));
         InetSocketAddress address =
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.row(1));
-        // Incompressible, then zeros.
+        // The first MiB is incompressible, and the rest is zeros.
         byte[] data = new byte[40 << 20];
         new Random(1).nextBytes(data);
         Arrays.fill(data, 1 << 20, data.length, (byte) 0);

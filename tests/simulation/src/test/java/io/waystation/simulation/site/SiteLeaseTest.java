@@ -9,7 +9,7 @@ import io.waystation.drlink.lease.VoteFiles;
 import io.waystation.drlink.lease.VoteStore;
 import io.waystation.simulation.Seeds;
 import io.waystation.simulation.site.LeaseSimulation.Bug;
-import io.waystation.simulation.site.LeaseSimulation.Cable;
+import io.waystation.simulation.site.LeaseSimulation.NetworkLink;
 import io.waystation.spi.WaystationException;
 
 import org.junit.jupiter.api.Tag;
@@ -67,9 +67,9 @@ class SiteLeaseTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Cable.class)
-    void oneLostConnectionChangesNothing(Cable cable) {
-        LeaseSimulation run = new LeaseSimulation(1, Bug.NONE).cut(cable).runSeconds(120);
+    @EnumSource(NetworkLink.class)
+    void oneLostConnectionChangesNothing(NetworkLink link) {
+        LeaseSimulation run = new LeaseSimulation(1, Bug.NONE).partition(link).runSeconds(120);
         assertFalse(run.isPromoted);
         assertEquals(0, run.refusedWrites);
     }
@@ -78,7 +78,7 @@ class SiteLeaseTest {
     void anIsolatedPrimaryIsReplaced() {
         assertTrue(
                 new LeaseSimulation(1, Bug.NONE)
-                        .cut(Cable.PRIMARY_MIRROR, Cable.PRIMARY_WITNESS)
+                        .partition(NetworkLink.PRIMARY_MIRROR, NetworkLink.PRIMARY_WITNESS)
                         .runSeconds(30)
                         .isPromoted);
     }
