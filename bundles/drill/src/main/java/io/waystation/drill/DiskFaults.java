@@ -1,9 +1,9 @@
 package io.waystation.drill;
 
+import io.waystation.drill.cluster.Awaiter;
 import io.waystation.drill.cluster.ClusterException;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.NodeDisk;
-import io.waystation.drill.cluster.Patience;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -14,11 +14,11 @@ final class DiskFaults {
     private static final String MESSAGE_TEXT = "|xxxxxxxx";
 
     private final LocalCluster cluster;
-    private final Patience patience;
+    private final Awaiter awaiter;
 
-    DiskFaults(LocalCluster cluster, Patience patience) {
+    DiskFaults(LocalCluster cluster, Awaiter awaiter) {
         this.cluster = cluster;
-        this.patience = patience;
+        this.awaiter = awaiter;
     }
 
     /** Takes the snapshot that a fault needs, if any, and returns whether it did. */
@@ -53,7 +53,7 @@ final class DiskFaults {
             case DISK_ROLLBACK, DISK_COPY ->
                     disk(node).replaceWithSnapshotOf(disk(source(fault, node)));
             case DISK_DAMAGE -> damage(node);
-            default -> throw new IllegalArgumentException(fault.word() + " is not a disk fault");
+            default -> throw new IllegalArgumentException(fault.cliName() + " is not a disk fault");
         }
     }
 
@@ -62,7 +62,7 @@ final class DiskFaults {
         if (files.isEmpty()) {
             throw new ClusterException("Found no message to damage on the disk of " + node);
         }
-        patience.say("damaged " + files);
+        awaiter.report("damaged " + files);
     }
 
     private String source(Fault fault, String node) {

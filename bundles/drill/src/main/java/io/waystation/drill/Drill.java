@@ -4,11 +4,11 @@ import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.drill.cluster.Awaiter;
 import io.waystation.drill.cluster.ClusterException;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.ClusterStatus;
 import io.waystation.drill.cluster.LocalCluster;
-import io.waystation.drill.cluster.Patience;
 import io.waystation.drill.cluster.ReplicaStatus;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
@@ -32,132 +32,148 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Loads a cluster on this machine, does harm to it round by round, waits each time until it has
- * recovered, and at last judges the whole history. One thread; every wait is bounded.
+ * Runs a fault-injection test against a local cluster. The drill puts the cluster under load,
+ * injects one fault per round, waits for recovery after each, and finally checks the history of all
+ * sends and deliveries. Every wait has a timeout. Not thread-safe.
  */
 public final class Drill {
 
     private static final String TOPIC = "drill";
     private static final int QUEUES = 4;
-    private static final Duration START_LIMIT = Duration.ofMinutes(3);
-    private static final Duration RECOVERY_LIMIT = Duration.ofMinutes(2);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
 
-    /** Before a stall and after it, with all cores busy. */
-    private static final Duration BUSY = Duration.ofSeconds(10);
+    /** How long all cores are kept busy before and after a stall. */
+    private static final Duration CPU_LOAD_DURATION = Duration.ofSeconds(10);
 
-    private static final Duration CONSUMED_LIMIT = Duration.ofMinutes(2);
+    private static final Duration CONSUME_TIMEOUT = Duration.ofMinutes(2);
 
     private static final int ROUTE_REFRESH_MS = 1_000;
 
-    /** Between a recovery and the next fault, under load. */
+    /** The minimum time under load between a recovery and the next fault. */
     private static final int QUIET_MS_MIN = 500;
 
     private static final int QUIET_MS_MAX = 2_500;
-    private static final int AIMS_MAX = 20;
+    private static final int TARGET_ATTEMPTS_MAX = 20;
 
-    /** While they last nobody need take over. */
-    private static final Set<Fault> TO_BE_WAITED_FOR =
+    /** The faults during which no failover is required, so sends may stop until the fault ends. */
+    private static final Set<Fault> FAULTS_WITHOUT_FAILOVER =
             EnumSet.of(Fault.RESTART_ALL, Fault.PAUSE, Fault.FLAP);
 
     private final DrillOptions options;
     private final LocalCluster cluster;
-    private final Map<String, OtherProducer> others;
+    private final Map<String, OtherProducer> externalProducers;
     private final RandomGenerator random;
-    private final Aim aim;
-    private final Harm harm;
+    private final TargetSelector targets;
+    private final FaultInjector injector;
     private final @Nullable SiteFaults sites;
-    private final Patience patience;
+    private final Awaiter awaiter;
     private final History history = new History();
     private final List<Round> rounds = new ArrayList<>();
-    private final List<String> elections = new ArrayList<>();
-    private final List<String> silences = new ArrayList<>();
-    private final List<String> differences = new ArrayList<>();
+    private final List<String> unexpectedElections = new ArrayList<>();
+    private final List<String> nameServersWithoutRoutes = new ArrayList<>();
+    private final List<String> stateDifferences = new ArrayList<>();
 
-    /** A fault that was done, when it began and when it was complete. */
-    private record Round(Fault fault, String node, Set<String> groups, long beganNs, long doneNs) {}
+    /** An injected fault, with the times at which its injection started and completed. */
+    private record Round(
+            Fault fault, String node, Set<String> groups, long startNs, long injectedNs) {}
 
     /**
-     * @param cluster made for this, not started; it is left running
-     * @param others in the load beside our clients, by what the report calls them
-     * @param progress gets lines for the user
+     * Creates a drill.
+     *
+     * @param cluster a new cluster that has not been started; the drill leaves it running
+     * @param externalProducers third-party producers to add to the load, by their client type in
+     *     the report
+     * @param progress receives progress messages for the user
      */
     public Drill(
             DrillOptions options,
             LocalCluster cluster,
-            Map<String, OtherProducer> others,
+            Map<String, OtherProducer> externalProducers,
             Consumer<String> progress) {
         this.options = options;
         this.cluster = cluster;
-        this.others = Map.copyOf(others);
-        patience = new Patience(progress);
+        this.externalProducers = Map.copyOf(externalProducers);
+        awaiter = new Awaiter(progress);
         random = RandomGeneratorFactory.of("L64X128MixRandom").create(options.seed());
-        aim = new Aim(cluster, random, RECOVERY_LIMIT);
+        targets = new TargetSelector(cluster, random, RECOVERY_TIMEOUT);
         sites =
                 options.faults().getFirst().isOfSites()
-                        ? new SiteFaults(cluster, patience, START_LIMIT)
+                        ? new SiteFaults(cluster, awaiter, START_TIMEOUT)
                         : null;
-        boolean isCut = options.faults().stream().anyMatch(Fault::isOfNetwork);
-        harm = new Harm(cluster, patience, START_LIMIT, isCut ? cluster.cables() : null);
+        boolean hasNetworkFaults = options.faults().stream().anyMatch(Fault::isOfNetwork);
+        injector =
+                new FaultInjector(
+                        cluster,
+                        awaiter,
+                        START_TIMEOUT,
+                        hasNetworkFaults ? cluster.cables() : null);
     }
 
     /**
-     * Runs it.
+     * Starts the cluster, runs all rounds and returns the report.
      *
-     * @throws ClusterException when the cluster does not start, or does not recover in time
+     * @throws ClusterException if the cluster does not start or does not recover in time
      */
     public DrillReport run() {
-        cluster.start(START_LIMIT);
-        cluster.awaitInSync(START_LIMIT);
+        cluster.start(START_TIMEOUT);
+        cluster.awaitInSync(START_TIMEOUT);
         if (options.faults().contains(Fault.KILL_ZONE)) {
-            cluster.prepareForZoneLoss(START_LIMIT);
+            cluster.prepareForZoneLoss(START_TIMEOUT);
         }
         try (Waystation client = connect();
-                Load load = load(client.admin())) {
+                Workload load = startLoad(client.admin())) {
             long startNs = System.nanoTime();
             for (int i = 0; i < options.rounds(); i++) {
-                if (System.nanoTime() - startNs > options.limit().toNanos()) {
-                    patience.say("time limit reached after " + i + " rounds");
+                if (System.nanoTime() - startNs > options.timeLimit().toNanos()) {
+                    awaiter.report("time limit reached after " + i + " rounds");
                     break;
                 }
                 Fault fault = options.faults().get(i % options.faults().size());
                 if (sites == null) {
-                    // As a cluster does by itself when nothing has happened for some minutes.
-                    cluster.spreadMasters(RECOVERY_LIMIT);
+                    // Rebalance the masters now, as a cluster does automatically after some quiet
+                    // minutes.
+                    cluster.rebalanceMasters(RECOVERY_TIMEOUT);
                     round(i, fault);
                 } else {
                     siteRound(sites, i, fault);
                 }
-                cluster.awaitInSync(RECOVERY_LIMIT);
+                cluster.awaitInSync(RECOVERY_TIMEOUT);
             }
             awaitAcknowledged(QUIET_MS_MAX);
-            load.endSending();
-            patience.say("the load has ended; reading everything back");
+            load.stopSending();
+            awaiter.report("the load has ended; reading everything back");
             if (sites != null) {
                 history.quarantined(sites.quarantined(TOPIC));
-                patience.say(
+                awaiter.report(
                         history.quarantined().size() + " messages of lost sites are in quarantine");
             }
             awaitReceived();
             compareStates();
-            return report(new ReadBack(client.puller("drill-reader"), TOPIC).all());
+            return report(new TopicReader(client.puller("drill-reader"), TOPIC).readAll());
         }
     }
 
     private Waystation connect() {
-        // A group that is back is used at once, not only when its client looks again by itself.
+        // Refresh routes often, so that the client uses a recovered group without delay.
         return Waystation.connect(
                 ClientOptions.of(cluster.nameServers())
                         .tls(cluster.clientTls())
                         .routeRefreshMs(ROUTE_REFRESH_MS));
     }
 
-    private Load load(Admin admin) {
-        patience.await(START_LIMIT, () -> madeTopic(admin));
-        return new Load(connect(), TOPIC, history, options.ratePerSecond(), others);
+    private Workload startLoad(Admin admin) {
+        awaiter.await(START_TIMEOUT, () -> tryCreateTopic(admin));
+        return new Workload(connect(), TOPIC, history, options.ratePerSecond(), externalProducers);
     }
 
-    /** A busy machine elects now and then; the empty text when it is made. */
-    private static String madeTopic(Admin admin) {
+    /**
+     * Tries to create the topic, which can fail because an overloaded machine causes occasional
+     * elections.
+     *
+     * @return an empty string on success, otherwise the reason for the failure
+     */
+    private static String tryCreateTopic(Admin admin) {
         int perm = QueueData.PERM_READ | QueueData.PERM_WRITE;
         try {
             admin.putTopic(new TopicConfig(TOPIC, QUEUES, QUEUES, perm, false));
@@ -167,78 +183,81 @@ public final class Drill {
         }
     }
 
-    /** Goes on until masters are where the fault wants them. */
+    /**
+     * Returns the fault's target node, after moving masters until their placement suits the fault.
+     */
     private String target(Fault fault) {
-        for (int i = 0; i < AIMS_MAX; i++) {
+        for (int i = 0; i < TARGET_ATTEMPTS_MAX; i++) {
             awaitAcknowledged(random.nextInt(QUIET_MS_MIN, QUIET_MS_MAX));
-            Optional<String> node = aim.at(fault);
+            Optional<String> node = targets.select(fault);
             if (node.isPresent()) {
                 return node.get();
             }
-            cluster.awaitInSync(RECOVERY_LIMIT);
+            cluster.awaitInSync(RECOVERY_TIMEOUT);
         }
-        throw new ClusterException("Failed to place the masters for fault " + fault.word());
+        throw new ClusterException("Failed to place the masters for fault " + fault.cliName());
     }
 
     private void round(int index, Fault fault) {
         String node = target(fault);
-        patience.say(
-                "round %d of %d: %s %s".formatted(index + 1, options.rounds(), fault.word(), node));
+        awaiter.report(
+                "round %d of %d: %s %s"
+                        .formatted(index + 1, options.rounds(), fault.cliName(), node));
         if (fault == Fault.STALL) {
             stall(node);
             return;
         }
-        if (fault.isOfDisk()) {
+        if (fault.isDiskFault()) {
             diskRound(fault, node);
             return;
         }
-        Round round = harm(fault, node);
-        if (!TO_BE_WAITED_FOR.contains(fault)) {
-            // Without it, before it comes back.
+        Round round = inject(fault, node);
+        if (!FAULTS_WITHOUT_FAILOVER.contains(fault)) {
+            // Sends must resume through a failover, before the node returns.
             awaitSends(round);
         }
-        if (fault.isOfNetwork() && !cluster.tellsOf(TOPIC, node)) {
-            silences.add(node + " in round " + (index + 1));
+        if (fault.isOfNetwork() && !cluster.nameServerListsTopic(TOPIC, node)) {
+            nameServersWithoutRoutes.add(node + " in round " + (index + 1));
         }
-        harm.end(fault, node);
+        injector.repair(fault, node);
         awaitSends(round);
-        patience.say("sends resumed after " + stopMs(round) + " ms");
+        awaiter.report("sends resumed after " + outageMs(round) + " ms");
     }
 
     private void diskRound(Fault fault, String node) {
-        DiskFaults disks = new DiskFaults(cluster, patience);
+        DiskFaults disks = new DiskFaults(cluster, awaiter);
         if (disks.prepare(fault, node)) {
             // Makes the snapshot stale.
             awaitAcknowledged(QUIET_MS_MAX);
-            cluster.awaitInSync(RECOVERY_LIMIT);
+            cluster.awaitInSync(RECOVERY_TIMEOUT);
         }
         Set<String> groups = groupsOn(node, cluster.status());
-        long beganNs = System.nanoTime();
+        long startNs = System.nanoTime();
         disks.kill(fault, node);
-        Round round = new Round(fault, node, groups, beganNs, System.nanoTime());
+        Round round = new Round(fault, node, groups, startNs, System.nanoTime());
         rounds.add(round);
         disks.change(fault, node);
-        cluster.start(START_LIMIT);
+        cluster.start(START_TIMEOUT);
         awaitSends(round);
-        patience.say("sends resumed after " + stopMs(round) + " ms");
+        awaiter.report("sends resumed after " + outageMs(round) + " ms");
     }
 
     private void siteRound(SiteFaults faults, int index, Fault fault) {
         awaitAcknowledged(random.nextInt(QUIET_MS_MIN, QUIET_MS_MAX));
         String site = faults.primary();
-        patience.say(
+        awaiter.report(
                 "round %d of %d: %s at site %s"
-                        .formatted(index + 1, options.rounds(), fault.word(), site));
+                        .formatted(index + 1, options.rounds(), fault.cliName(), site));
         Set<String> groups = groupsOn("", cluster.status());
-        long beganNs = System.nanoTime();
-        faults.begin(fault);
-        Round round = new Round(fault, site, groups, beganNs, System.nanoTime());
+        long startNs = System.nanoTime();
+        faults.inject(fault);
+        Round round = new Round(fault, site, groups, startNs, System.nanoTime());
         rounds.add(round);
         awaitSends(round);
-        faults.end(fault);
+        faults.repair(fault);
     }
 
-    /** Groups with a replica there. */
+    /** Returns the groups that have a replica on the node, or all groups if the name is empty. */
     private static Set<String> groupsOn(String node, ClusterStatus status) {
         return status.replicas()
                 .filter(replica -> node.isEmpty() || replica.node().equals(node))
@@ -246,37 +265,40 @@ public final class Drill {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private Round harm(Fault fault, String node) {
+    private Round inject(Fault fault, String node) {
         Set<String> groups = groupsOn(node, cluster.status());
-        long beganNs = System.nanoTime();
-        harm.begin(fault, node);
-        Round round = new Round(fault, node, groups, beganNs, System.nanoTime());
+        long startNs = System.nanoTime();
+        injector.inject(fault, node);
+        Round round = new Round(fault, node, groups, startNs, System.nanoTime());
         rounds.add(round);
         return round;
     }
 
-    /** Masters and the controller's leader have to stay, however busy the machine is. */
+    /**
+     * Stalls a node while all cores are busy, and records a violation if any master or the
+     * controller leader changes.
+     */
     private void stall(String node) {
         String before = leaders();
-        try (BusyCores busy = new BusyCores()) {
-            patience.let(BUSY);
-            Round round = harm(Fault.STALL, node);
-            harm.end(Fault.STALL, node);
+        try (CpuLoad busy = new CpuLoad()) {
+            awaiter.sleep(CPU_LOAD_DURATION);
+            Round round = inject(Fault.STALL, node);
+            injector.repair(Fault.STALL, node);
             awaitSends(round);
-            patience.let(BUSY);
+            awaiter.sleep(CPU_LOAD_DURATION);
         }
         String after = leaders();
         if (!before.equals(after)) {
-            elections.add(before + ", after a stall of " + node + " " + after);
+            unexpectedElections.add(before + ", after a stall of " + node + " " + after);
         }
     }
 
     /**
-     * Who leads the controller, and each group's master with its term: another text after each
+     * Describes the controller leader and each group's master and term. The text changes with every
      * election.
      */
     private String leaders() {
-        return cluster.awaitMasters(RECOVERY_LIMIT)
+        return cluster.awaitMasters(RECOVERY_TIMEOUT)
                 .replicas()
                 .filter(ReplicaStatus::isMaster)
                 .map(master -> master.group() + ": " + master.node() + " in term " + master.term())
@@ -285,99 +307,105 @@ public final class Drill {
                                 ", ", "controller: " + cluster.controllerLeader() + ", ", ""));
     }
 
-    private long stopMs(Round round) {
-        return Stop.msToNextAcknowledged(
+    private long outageMs(Round round) {
+        return Outage.msToNextAcknowledged(
                 history.acknowledgedSends().toList(),
                 round.groups(),
-                round.beganNs(),
-                round.doneNs());
+                round.startNs(),
+                round.injectedNs());
     }
 
     private void awaitSends(Round round) {
-        patience.await(
-                RECOVERY_LIMIT,
-                () -> stopMs(round) < 0 ? "no send is acknowledged in " + round.groups() : "");
+        awaiter.await(
+                RECOVERY_TIMEOUT,
+                () -> outageMs(round) < 0 ? "no send is acknowledged in " + round.groups() : "");
     }
 
-    /** Waits until as much more is acknowledged as is sent in a time. */
+    /** Waits until as many more sends are acknowledged as the load produces in the given time. */
     private void awaitAcknowledged(int ms) {
         long target = history.acknowledgedCount() + options.ratePerSecond() * (long) ms / 1_000;
-        patience.await(
-                RECOVERY_LIMIT,
+        awaiter.await(
+                RECOVERY_TIMEOUT,
                 () -> history.acknowledgedCount() < target ? "the load has stalled" : "");
     }
 
-    /** Until the consumers have everything, or no more comes: then the verdict says it. */
+    /**
+     * Waits until all acknowledged messages are consumed or consumption stops making progress. The
+     * verdict reports any missing messages.
+     */
     private void awaitReceived() {
         try {
-            for (long left = history.waitingToBeReceived(); left > 0; ) {
+            for (long left = history.unreceivedCount(); left > 0; ) {
                 long before = left;
-                patience.await(
-                        CONSUMED_LIMIT,
+                awaiter.await(
+                        CONSUME_TIMEOUT,
                         () ->
-                                history.waitingToBeReceived() < before
+                                history.unreceivedCount() < before
                                         ? ""
                                         : before + " messages are not consumed");
-                left = history.waitingToBeReceived();
+                left = history.unreceivedCount();
             }
         } catch (ClusterException missing) {
-            patience.say(String.valueOf(missing.getMessage()));
+            awaiter.report(String.valueOf(missing.getMessage()));
         }
     }
 
     private void compareStates() {
         for (ClusterPlan.Group group : options.plan().placement()) {
             try {
-                cluster.awaitSameState(group.name(), RECOVERY_LIMIT);
+                cluster.awaitSameState(group.name(), RECOVERY_TIMEOUT);
             } catch (ClusterException different) {
-                differences.add(String.valueOf(different.getMessage()));
+                stateDifferences.add(String.valueOf(different.getMessage()));
             }
         }
     }
 
-    private DrillReport report(List<Seen> stored) {
+    private DrillReport report(List<ObservedMessage> stored) {
         Map<String, List<Send>> byKind = new TreeMap<>();
         for (Send send : history.sends()) {
-            byKind.computeIfAbsent(Load.kind(send.label()), kind -> new ArrayList<>()).add(send);
+            byKind.computeIfAbsent(Workload.clientType(send.label()), kind -> new ArrayList<>())
+                    .add(send);
         }
-        List<Stop> stops = rounds.stream().map(round -> stop(round, byKind)).toList();
+        List<Outage> outages = rounds.stream().map(round -> outage(round, byKind)).toList();
         Map<String, Long> longest = new LinkedHashMap<>();
         Map<String, Long> failed = new LinkedHashMap<>();
         byKind.forEach(
                 (kind, sends) -> {
                     longest.put(
-                            kind, Stop.longestGapMs(acknowledged(sends).mapToLong(Send::endNs)));
+                            kind, Outage.longestGapMs(acknowledged(sends).mapToLong(Send::endNs)));
                     failed.put(kind, sends.size() - acknowledged(sends).count());
                 });
-        List<Seen> received = history.received();
-        longest.put("consuming", Stop.longestGapMs(received.stream().mapToLong(Seen::atNs)));
+        List<ObservedMessage> received = history.received();
+        longest.put(
+                "consuming",
+                Outage.longestGapMs(received.stream().mapToLong(ObservedMessage::atNs)));
         Verdict verdict =
                 HistoryChecker.check(
                                 history.sends(),
                                 received,
                                 stored,
-                                Load.ordered(),
+                                Workload.ordered(),
                                 history.quarantined())
-                        .with(Violation.ELECTED, elections)
-                        .with(Violation.SILENT, silences)
+                        .with(Violation.ELECTED, unexpectedElections)
+                        .with(Violation.SILENT, nameServersWithoutRoutes)
                         .with(
                                 Violation.LOSS_ABOVE_LIMIT,
                                 sites == null
                                         ? List.of()
                                         : sites.lossesAbove(options.siteLossBytesMax(), stored))
-                        .with(Violation.STATES_DIFFER, differences);
-        return new DrillReport(options, verdict, stops, longest, failed);
+                        .with(Violation.STATES_DIFFER, stateDifferences);
+        return new DrillReport(options, verdict, outages, longest, failed);
     }
 
-    private Stop stop(Round round, Map<String, List<Send>> byKind) {
+    private Outage outage(Round round, Map<String, List<Send>> byKind) {
         Map<String, Long> clientsMs = new TreeMap<>();
         byKind.forEach(
                 (kind, sends) ->
                         clientsMs.put(
                                 kind,
-                                Stop.msToNextAcknowledged(
-                                        acknowledged(sends), round.beganNs(), round.doneNs())));
-        return new Stop(round.fault(), round.node(), stopMs(round), clientsMs);
+                                Outage.msToNextAcknowledged(
+                                        acknowledged(sends), round.startNs(), round.injectedNs())));
+        return new Outage(round.fault(), round.node(), outageMs(round), clientsMs);
     }
 
     private static Stream<Send> acknowledged(List<Send> sends) {

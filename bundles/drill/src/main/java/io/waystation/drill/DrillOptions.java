@@ -6,13 +6,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a drill does.
+ * The parameters of a drill.
  *
- * @param faults in this order, again from the first when more rounds are wanted
- * @param rounds how many faults
- * @param seed decides moments and groups, together with what the machine does
- * @param ratePerSecond messages sent by all producers together
- * @param limit no round begins after it
+ * @param faults the faults to inject, in order; the list repeats if there are more rounds
+ * @param rounds the number of faults to inject
+ * @param seed the random seed for fault times and target groups; the machine's timing also affects
+ *     them
+ * @param ratePerSecond the total send rate of all producers, in messages per second
+ * @param timeLimit the time after which no further round starts
  * @param siteLossBytesMax the nodes' {@code dr.lag.bytesMax}
  */
 public record DrillOptions(
@@ -21,18 +22,21 @@ public record DrillOptions(
         int rounds,
         long seed,
         int ratePerSecond,
-        Duration limit,
+        Duration timeLimit,
         long siteLossBytesMax) {
 
     private static final int ROUNDS_MAX = 10_000;
     private static final int RATE_MAX = 20_000;
 
     /**
-     * @throws IllegalArgumentException when it cannot be done
+     * Validates the options.
+     *
+     * @throws IllegalArgumentException if a value is out of range or a fault does not suit the
+     *     cluster plan
      */
     public DrillOptions {
         if (faults.isEmpty()) {
-            throw new IllegalArgumentException("name a fault: " + Fault.words());
+            throw new IllegalArgumentException("name a fault: " + Fault.cliNames());
         }
         if (rounds < 0 || rounds > ROUNDS_MAX) {
             throw new IllegalArgumentException("rounds must be 0 to " + ROUNDS_MAX + ": " + rounds);
@@ -41,8 +45,8 @@ public record DrillOptions(
             throw new IllegalArgumentException(
                     "the rate must be 1 to " + RATE_MAX + ": " + ratePerSecond);
         }
-        if (!limit.isPositive()) {
-            throw new IllegalArgumentException("the time limit must be positive: " + limit);
+        if (!timeLimit.isPositive()) {
+            throw new IllegalArgumentException("the time limit must be positive: " + timeLimit);
         }
         if (faults.contains(Fault.KILL_ZONE)
                 && plan.nodeNames().stream().map(plan::zone).distinct().count() < 3) {
@@ -50,7 +54,7 @@ public record DrillOptions(
                     "kill-zone needs three zones: -D node.zone=east,west,witness, or"
                             + " east,west,north for raft");
         }
-        if (faults.stream().anyMatch(Fault::isOfDisk)
+        if (faults.stream().anyMatch(Fault::isDiskFault)
                 && plan.placement().stream().anyMatch(group -> group.nodes().size() < 3)) {
             throw new IllegalArgumentException(
                     "disk faults need three replicas of each group: use at least three nodes, and"
@@ -66,12 +70,12 @@ public record DrillOptions(
             int rounds,
             long seed,
             int ratePerSecond,
-            Duration limit) {
-        this(plan, faults, rounds, seed, ratePerSecond, limit, 0);
+            Duration timeLimit) {
+        this(plan, faults, rounds, seed, ratePerSecond, timeLimit, 0);
     }
 
     /** Returns these options with a recovery-point limit. */
     public DrillOptions withSiteLossBytesMax(long bytes) {
-        return new DrillOptions(plan, faults, rounds, seed, ratePerSecond, limit, bytes);
+        return new DrillOptions(plan, faults, rounds, seed, ratePerSecond, timeLimit, bytes);
     }
 }

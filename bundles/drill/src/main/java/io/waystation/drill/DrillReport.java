@@ -14,35 +14,41 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /**
- * What a drill has found.
+ * The result of a drill.
  *
- * @param longestStopMs by kind of client: the longest time without a success
- * @param failed by kind of client: sends that ended without an acknowledgement
+ * @param longestOutageMs the longest time without a successful operation, by client type
+ * @param failed the number of sends that ended without an acknowledgement, by client type
  */
 public record DrillReport(
         DrillOptions options,
         Verdict verdict,
-        List<Stop> stops,
-        Map<String, Long> longestStopMs,
+        List<Outage> outages,
+        Map<String, Long> longestOutageMs,
         Map<String, Long> failed) {
 
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
     private static final int CASES_SHOWN_MAX = 10;
-    private static final String TIMES = "%-12s %-18s %8s %10s %10s";
+    private static final String ROW_FORMAT = "%-12s %-18s %8s %10s %10s";
 
     public DrillReport {
-        stops = List.copyOf(stops);
+        outages = List.copyOf(outages);
     }
 
-    /** Whether all that the strategy promises was held, and sending went on after every fault. */
+    /**
+     * Returns whether all guarantees of the strategy held and sending resumed after every fault.
+     */
     public boolean isGood() {
-        return verdict.isGood(notPromised()) && stops.stream().allMatch(stop -> stop.ms() >= 0);
+        return verdict.isGood(toleratedViolations())
+                && outages.stream().allMatch(outage -> outage.ms() >= 0);
     }
 
-    /** Under async a master that dies takes along what no slave has yet. */
-    private Set<Violation> notPromised() {
+    /**
+     * Returns the violations that the strategy permits. Under {@code async}, a master failure loses
+     * the messages that no slave has received.
+     */
+    private Set<Violation> toleratedViolations() {
         return options.plan().strategy().equals("async")
                 ? Set.of(Violation.LOST, Violation.ELSEWHERE, Violation.NEVER_RECEIVED)
                 : Set.of();
@@ -56,22 +62,22 @@ public record DrillReport(
         return sorted.length == 0 ? -1 : sorted[sorted.length - 1];
     }
 
-    /** For people. */
+    /** Formats the report as human-readable text. */
     public String text() {
         StringBuilder text = new StringBuilder();
-        line(text, TIMES, "fault", "until a send of", "times", "median ms", "max ms");
-        for (Fault fault : stops.stream().map(Stop::fault).distinct().sorted().toList()) {
-            times(text, fault, "any", Stop::ms);
+        line(text, ROW_FORMAT, "fault", "until a send of", "times", "median ms", "max ms");
+        for (Fault fault : outages.stream().map(Outage::fault).distinct().sorted().toList()) {
+            appendOutageRow(text, fault, "any", Outage::ms);
             failed.keySet()
                     .forEach(
                             kind ->
-                                    times(
+                                    appendOutageRow(
                                             text,
                                             fault,
                                             kind,
-                                            stop -> stop.clientsMs().getOrDefault(kind, -1L)));
+                                            outage -> outage.clientsMs().getOrDefault(kind, -1L)));
         }
-        longestStopMs.forEach(
+        longestOutageMs.forEach(
                 (kind, ms) -> line(text, "longest outage of %s clients: %d ms", kind, ms));
         failed.forEach((kind, sends) -> line(text, "%s sends that failed: %d", kind, sends));
         line(
@@ -83,12 +89,12 @@ public record DrillReport(
                 verdict.failed(),
                 verdict.unknown(),
                 verdict.stored(),
-                verdict.storedAgain(),
+                verdict.duplicates(),
                 verdict.received());
         verdict.violations()
                 .forEach(
                         (violation, cases) -> {
-                            line(text, "%d x %s", cases.size(), violation.text());
+                            line(text, "%d x %s", cases.size(), violation.description());
                             cases.stream()
                                     .limit(CASES_SHOWN_MAX)
                                     .forEach(found -> line(text, "    %s", found));
@@ -97,22 +103,23 @@ public record DrillReport(
         return text.toString();
     }
 
-    private void times(StringBuilder text, Fault fault, String kind, ToLongFunction<Stop> toMs) {
+    private void appendOutageRow(
+            StringBuilder text, Fault fault, String kind, ToLongFunction<Outage> toMs) {
         long[] ms =
-                stops.stream()
-                        .filter(stop -> stop.fault() == fault)
+                outages.stream()
+                        .filter(outage -> outage.fault() == fault)
                         .mapToLong(toMs)
                         .filter(each -> each >= 0)
                         .sorted()
                         .toArray();
-        line(text, TIMES, fault.word(), kind, ms.length, median(ms), max(ms));
+        line(text, ROW_FORMAT, fault.cliName(), kind, ms.length, median(ms), max(ms));
     }
 
     private static void line(StringBuilder text, String format, Object... values) {
         text.append(String.format(Locale.ROOT, format, values)).append(System.lineSeparator());
     }
 
-    /** For scripts. */
+    /** Formats the report as JSON. */
     public String json() {
         ObjectNode json = JSON.createObjectNode();
         json.put("good", isGood()).put("strategy", options.plan().strategy());
@@ -120,22 +127,22 @@ public record DrillReport(
         json.put("seed", options.seed()).put("ratePerSecond", options.ratePerSecond());
         json.put("sent", verdict.sent()).put("acknowledged", verdict.acknowledged());
         json.put("refused", verdict.failed()).put("unknown", verdict.unknown());
-        json.put("stored", verdict.stored()).put("storedAgain", verdict.storedAgain());
+        json.put("stored", verdict.stored()).put("storedAgain", verdict.duplicates());
         json.put("received", verdict.received());
         ObjectNode violations = json.putObject("violations");
         for (Violation violation : Violation.values()) {
             violations.put(violation.name().toLowerCase(Locale.ROOT), verdict.count(violation));
         }
         ObjectNode clients = json.putObject("longestStopMs");
-        longestStopMs.forEach(clients::put);
+        longestOutageMs.forEach(clients::put);
         ObjectNode failures = json.putObject("failed");
         failed.forEach(failures::put);
         ArrayNode list = json.putArray("stops");
-        for (Stop stop : stops) {
-            ObjectNode entry = list.addObject().put("fault", stop.fault().word());
-            entry.put("node", stop.node()).put("ms", stop.ms());
+        for (Outage outage : outages) {
+            ObjectNode entry = list.addObject().put("fault", outage.fault().cliName());
+            entry.put("node", outage.node()).put("ms", outage.ms());
             ObjectNode byClient = entry.putObject("clientsMs");
-            stop.clientsMs().forEach(byClient::put);
+            outage.clientsMs().forEach(byClient::put);
         }
         try {
             return JSON.writeValueAsString(json);

@@ -3,7 +3,7 @@ package io.waystation.drill;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** What a drill does to a cluster. */
+/** A fault that a drill can inject into a cluster. */
 public enum Fault {
     KILL("kill", "kill -9 of a master that is also the controller leader"),
     KILL_MASTER("kill-master", "kill -9 of a master that is not the controller leader"),
@@ -28,25 +28,25 @@ public enum Fault {
     DISK_COPY("disk-copy", "a master's node is killed and returns with a copy of another's disk"),
     DISK_DAMAGE("disk-damage", "a master's node is killed and returns with damaged messages");
 
-    private final String word;
-    private final String text;
+    private final String cliName;
+    private final String description;
 
-    Fault(String word, String text) {
-        this.word = word;
-        this.text = text;
+    Fault(String cliName, String description) {
+        this.cliName = cliName;
+        this.description = description;
     }
 
-    /** How the command line names it. */
-    public String word() {
-        return word;
+    /** Returns the fault's name on the command line. */
+    public String cliName() {
+        return cliName;
     }
 
-    /** In words. */
-    public String text() {
-        return text;
+    /** Returns a description of the fault for users. */
+    public String description() {
+        return description;
     }
 
-    /** Returns whether it needs two sites and a witness. */
+    /** Returns whether the fault requires two sites and a witness. */
     public boolean isOfSites() {
         return switch (this) {
             case SWITCHOVER, SITE_KILL, SITE_CUT, LINK_CUT, WITNESS_CUT -> true;
@@ -54,15 +54,15 @@ public enum Fault {
         };
     }
 
-    /** Returns whether it changes a node's disk. */
-    public boolean isOfDisk() {
+    /** Returns whether the fault changes a node's disk. */
+    public boolean isDiskFault() {
         return switch (this) {
             case DISK_EMPTY, DISK_ROLLBACK, DISK_COPY, DISK_DAMAGE -> true;
             default -> false;
         };
     }
 
-    /** Whether it needs connections that can be cut. */
+    /** Returns whether the fault requires network links that can be partitioned. */
     public boolean isOfNetwork() {
         return switch (this) {
             case CUT, MUTE, DEAF, CUT_CONTROLLER, FLAP -> true;
@@ -71,23 +71,25 @@ public enum Fault {
     }
 
     /**
-     * @throws IllegalArgumentException when there is no such fault
+     * Returns the fault with the given command-line name.
+     *
+     * @throws IllegalArgumentException if there is no such fault
      */
-    public static Fault of(String word) {
+    public static Fault of(String cliName) {
         return Arrays.stream(values())
-                .filter(fault -> fault.word.equals(word))
+                .filter(fault -> fault.cliName.equals(cliName))
                 .findFirst()
                 .orElseThrow(
                         () ->
                                 new IllegalArgumentException(
                                         "unknown fault '"
-                                                + word
+                                                + cliName
                                                 + "'; expected one of "
-                                                + words()));
+                                                + cliNames()));
     }
 
-    /** All that there are, for messages. */
-    public static String words() {
-        return Arrays.stream(values()).map(Fault::word).collect(Collectors.joining(", "));
+    /** Returns the comma-separated command-line names of all faults, for error messages. */
+    public static String cliNames() {
+        return Arrays.stream(values()).map(Fault::cliName).collect(Collectors.joining(", "));
     }
 }

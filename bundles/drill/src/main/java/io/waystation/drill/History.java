@@ -11,26 +11,29 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/** All sends and receipts of a drill, written down by the threads of the load. Any thread. */
+/** Records all sends and deliveries of a drill, as reported by the load's threads. Thread-safe. */
 public final class History {
 
-    /** About 400 bytes each: what fits into the memory of the command. */
+    /**
+     * The maximum number of recorded sends. Each takes about 400 bytes, and all must fit in the
+     * command's heap.
+     */
     static final int SENDS_MAX = 1_000_000;
 
-    private final Map<Label, Send> sends = new ConcurrentHashMap<>();
-    private final Queue<Seen> received = new ConcurrentLinkedQueue<>();
-    private final Set<Label> receivedLabels = ConcurrentHashMap.newKeySet();
-    private volatile Set<Seen> quarantined = Set.of();
+    private final Map<MessageLabel, Send> sends = new ConcurrentHashMap<>();
+    private final Queue<ObservedMessage> received = new ConcurrentLinkedQueue<>();
+    private final Set<MessageLabel> receivedLabels = ConcurrentHashMap.newKeySet();
+    private volatile Set<ObservedMessage> quarantined = Set.of();
     private final AtomicLong acknowledged = new AtomicLong();
 
-    /** Whether there is room for more sends. */
+    /** Returns whether more sends can be recorded. */
     boolean hasRoom() {
         return sends.size() < SENDS_MAX;
     }
 
-    /** Before a message leaves. */
-    Send begin(Label label) {
-        Send send = Send.begun(label, System.nanoTime());
+    /** Records the start of a send. Call it before passing the message to the client. */
+    Send begin(MessageLabel label) {
+        Send send = Send.started(label, System.nanoTime());
         sends.put(label, send);
         return send;
     }
@@ -42,18 +45,20 @@ public final class History {
         }
     }
 
-    void received(Seen seen) {
-        received.add(seen);
-        receivedLabels.add(seen.label());
+    void received(ObservedMessage message) {
+        received.add(message);
+        receivedLabels.add(message.label());
     }
 
-    /** Records what site failovers have moved to quarantine; consumers need not receive it. */
-    void quarantined(Set<Seen> messages) {
+    /**
+     * Records the messages that site failovers have quarantined; consumers need not receive them.
+     */
+    void quarantined(Set<ObservedMessage> messages) {
         quarantined = messages;
-        messages.forEach(seen -> receivedLabels.add(seen.label()));
+        messages.forEach(message -> receivedLabels.add(message.label()));
     }
 
-    Set<Seen> quarantined() {
+    Set<ObservedMessage> quarantined() {
         return quarantined;
     }
 
@@ -61,8 +66,8 @@ public final class History {
         return acknowledged.get();
     }
 
-    /** How many acknowledged messages no consumer has got yet. */
-    long waitingToBeReceived() {
+    /** Returns the number of acknowledged messages that no consumer has received yet. */
+    long unreceivedCount() {
         return acknowledgedSends().filter(send -> !receivedLabels.contains(send.label())).count();
     }
 
@@ -74,7 +79,7 @@ public final class History {
         return List.copyOf(sends.values());
     }
 
-    List<Seen> received() {
+    List<ObservedMessage> received() {
         return new ArrayList<>(received);
     }
 }

@@ -11,18 +11,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Judges a history. Knows nothing but it: no clock, no cluster, no thread. */
+/**
+ * Checks a history for violated guarantees. The result depends only on the history: the checker
+ * uses no clock, cluster or threads.
+ */
 final class HistoryChecker {
 
     private final Collection<Send> sends;
-    private final List<Seen> received;
-    private final List<Seen> stored;
+    private final List<ObservedMessage> received;
+    private final List<ObservedMessage> stored;
     private final Set<String> ordered;
-    private final Map<Label, List<Place>> places;
+    private final Map<MessageLabel, List<Place>> places;
     private final Map<Violation, List<String>> violations = new EnumMap<>(Violation.class);
 
     private HistoryChecker(
-            Collection<Send> sends, List<Seen> received, List<Seen> stored, Set<String> ordered) {
+            Collection<Send> sends,
+            List<ObservedMessage> received,
+            List<ObservedMessage> stored,
+            Set<String> ordered) {
         this.sends = sends;
         this.received = received;
         this.stored = stored;
@@ -31,32 +37,38 @@ final class HistoryChecker {
                 stored.stream()
                         .collect(
                                 Collectors.groupingBy(
-                                        Seen::label,
-                                        Collectors.mapping(Seen::place, Collectors.toList())));
+                                        ObservedMessage::label,
+                                        Collectors.mapping(
+                                                ObservedMessage::location, Collectors.toList())));
     }
 
     /**
-     * Compares what was sent with what was read.
+     * Compares the sent messages with the messages that were read.
      *
-     * @param received by the consumer group, while the faults happened
-     * @param stored all that is there at last
-     * @param ordered producers that sent each message after the answer to the last
+     * @param received the messages that the consumer group received during the faults
+     * @param stored all messages in the topic at the end of the drill
+     * @param ordered the producers that sent each message only after the response to the previous
+     *     one
      */
     static Verdict check(
-            Collection<Send> sends, List<Seen> received, List<Seen> stored, Set<String> ordered) {
+            Collection<Send> sends,
+            List<ObservedMessage> received,
+            List<ObservedMessage> stored,
+            Set<String> ordered) {
         return check(sends, received, stored, ordered, Set.of());
     }
 
     /**
-     * Also accepts messages that a site failover has quarantined, though no consumer received them.
+     * Compares the sent messages with the messages that were read. Messages that a site failover
+     * has quarantined count as stored and need not have been received.
      */
     static Verdict check(
             Collection<Send> sends,
-            List<Seen> received,
-            List<Seen> stored,
+            List<ObservedMessage> received,
+            List<ObservedMessage> stored,
             Set<String> ordered,
-            Set<Seen> quarantined) {
-        Set<Seen> dropped = absentFrom(stored, quarantined);
+            Set<ObservedMessage> quarantined) {
+        Set<ObservedMessage> dropped = absentFrom(stored, quarantined);
         HistoryChecker checker =
                 new HistoryChecker(
                         sends,
@@ -66,48 +78,57 @@ final class HistoryChecker {
         checker.checkAcknowledged();
         checker.checkOrder();
         checker.checkReceived(dropped);
-        return checker.verdict(checker.checkCopies());
+        return checker.verdict(checker.checkDuplicates());
     }
 
-    /** Omits the messages that the group still has, as a retained store holds those too. */
-    static Set<Seen> absentFrom(List<Seen> stored, Set<Seen> quarantined) {
-        Map<Place, Label> byPlace = new HashMap<>();
-        stored.forEach(seen -> byPlace.put(seen.place(), seen.label()));
+    /**
+     * Returns the quarantined messages that their group no longer has. A retained store also
+     * contains messages that were not lost.
+     */
+    static Set<ObservedMessage> absentFrom(
+            List<ObservedMessage> stored, Set<ObservedMessage> quarantined) {
+        Map<Place, MessageLabel> byPlace = new HashMap<>();
+        stored.forEach(message -> byPlace.put(message.location(), message.label()));
         return quarantined.stream()
-                .filter(seen -> !seen.label().equals(byPlace.get(seen.place())))
+                .filter(message -> !message.label().equals(byPlace.get(message.location())))
                 .collect(Collectors.toSet());
     }
 
     private void checkAcknowledged() {
         for (Send send : sends) {
-            Place said = send.place();
-            if (send.isAcknowledged() && said != null) {
+            Place acknowledgedAt = send.location();
+            if (send.isAcknowledged() && acknowledgedAt != null) {
                 List<Place> found = places.getOrDefault(send.label(), List.of());
                 if (found.isEmpty()) {
-                    found(Violation.LOST, send.label() + ", at " + said);
-                } else if (!found.contains(said)) {
-                    found(Violation.ELSEWHERE, send.label() + ", at " + said + ", is " + found);
+                    report(Violation.LOST, send.label() + ", at " + acknowledgedAt);
+                } else if (!found.contains(acknowledgedAt)) {
+                    report(
+                            Violation.ELSEWHERE,
+                            send.label() + ", at " + acknowledgedAt + ", is " + found);
                 }
             }
         }
     }
 
-    /** Counts what is there again because it was sent again. */
-    private long checkCopies() {
-        Map<Label, Send> byLabel = new HashMap<>();
+    /**
+     * Reports unexpected duplicates and messages that were never sent, and returns the number of
+     * duplicates that retries explain.
+     */
+    private long checkDuplicates() {
+        Map<MessageLabel, Send> byLabel = new HashMap<>();
         sends.forEach(send -> byLabel.put(send.label(), send));
-        long again = 0;
-        for (Map.Entry<Label, List<Place>> entry : places.entrySet()) {
+        long duplicates = 0;
+        for (Map.Entry<MessageLabel, List<Place>> entry : places.entrySet()) {
             Send send = byLabel.get(entry.getKey());
             if (send == null) {
-                found(Violation.NEVER_SENT, entry.getKey() + ", at " + entry.getValue());
+                report(Violation.NEVER_SENT, entry.getKey() + ", at " + entry.getValue());
             } else if (send.resent() || send.outcome() == Send.Outcome.UNKNOWN) {
-                again += entry.getValue().size() - 1;
+                duplicates += entry.getValue().size() - 1;
             } else if (entry.getValue().size() > 1) {
-                found(Violation.STORED_TWICE, entry.getKey() + ", at " + entry.getValue());
+                report(Violation.STORED_TWICE, entry.getKey() + ", at " + entry.getValue());
             }
         }
-        return again;
+        return duplicates;
     }
 
     private void checkOrder() {
@@ -121,51 +142,57 @@ final class HistoryChecker {
             for (int i = 1; i < lane.size(); i++) {
                 Send before = lane.get(i - 1);
                 if (offset(lane.get(i)) <= offset(before)) {
-                    found(Violation.OUT_OF_ORDER, lane.get(i).place() + " after " + before.place());
+                    report(
+                            Violation.OUT_OF_ORDER,
+                            lane.get(i).location() + " after " + before.location());
                 }
             }
         }
     }
 
     private static String lane(Send send) {
-        Place place = send.place();
+        Place place = send.location();
         return place == null
                 ? ""
                 : send.label().producer() + " " + place.group() + " " + place.queue();
     }
 
     private static long offset(Send send) {
-        Place place = send.place();
+        Place place = send.location();
         return place == null ? -1 : place.offset();
     }
 
-    private void checkReceived(Set<Seen> quarantined) {
-        Map<Place, Label> byPlace = new HashMap<>();
-        stored.forEach(seen -> byPlace.put(seen.place(), seen.label()));
-        Set<Label> labels =
+    private void checkReceived(Set<ObservedMessage> quarantined) {
+        Map<Place, MessageLabel> byPlace = new HashMap<>();
+        stored.forEach(message -> byPlace.put(message.location(), message.label()));
+        Set<MessageLabel> labels =
                 Stream.concat(received.stream(), quarantined.stream())
-                        .map(Seen::label)
+                        .map(ObservedMessage::label)
                         .collect(Collectors.toSet());
-        for (Seen seen : received) {
-            Label now = byPlace.get(seen.place());
-            if (!seen.label().equals(now)) {
-                found(
+        for (ObservedMessage message : received) {
+            MessageLabel current = byPlace.get(message.location());
+            if (!message.label().equals(current)) {
+                report(
                         Violation.READ_DIFFERENTLY,
-                        seen.label() + ", at " + seen.place() + ", where now is " + now);
+                        message.label()
+                                + ", at "
+                                + message.location()
+                                + ", where now is "
+                                + current);
             }
         }
         for (Send send : sends) {
             if (send.isAcknowledged() && !labels.contains(send.label())) {
-                found(Violation.NEVER_RECEIVED, send.label() + ", at " + send.place());
+                report(Violation.NEVER_RECEIVED, send.label() + ", at " + send.location());
             }
         }
     }
 
-    private void found(Violation violation, String what) {
-        violations.computeIfAbsent(violation, none -> new ArrayList<>()).add(what);
+    private void report(Violation violation, String description) {
+        violations.computeIfAbsent(violation, none -> new ArrayList<>()).add(description);
     }
 
-    private Verdict verdict(long storedAgain) {
+    private Verdict verdict(long duplicates) {
         Map<Send.Outcome, Long> counts =
                 sends.stream().collect(Collectors.groupingBy(Send::outcome, Collectors.counting()));
         return new Verdict(
@@ -175,7 +202,7 @@ final class HistoryChecker {
                 counts.getOrDefault(Send.Outcome.UNKNOWN, 0L),
                 stored.size(),
                 received.size(),
-                storedAgain,
+                duplicates,
                 violations);
     }
 }

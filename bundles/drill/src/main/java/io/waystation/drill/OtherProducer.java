@@ -1,17 +1,17 @@
 package io.waystation.drill;
 
 /**
- * A client that the drill does not know, such as RocketMQ's, in its load. One thread; how often it
- * tries again is its own business.
+ * A third-party producer, such as RocketMQ's, that takes part in a drill's workload. It is called
+ * from one thread and applies its own retry policy.
  */
 @FunctionalInterface
 public interface OtherProducer {
 
     /**
-     * Sends a message and waits until it is acknowledged.
+     * Sends a message and waits for the acknowledgement.
      *
-     * @return where it is, as the answer says
-     * @throws RuntimeException when it is not acknowledged: it may be stored all the same
+     * @return the message's location according to the acknowledgement
+     * @throws RuntimeException if the message is not acknowledged; it may still have been stored
      */
     Place send(String topic, String body);
 }

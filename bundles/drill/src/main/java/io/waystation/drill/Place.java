@@ -1,6 +1,6 @@
 package io.waystation.drill;
 
-/** Where a message is. */
+/** The location of a stored message: its broker group, queue and offset. */
 public record Place(String group, int queue, long offset) {
 
     @Override

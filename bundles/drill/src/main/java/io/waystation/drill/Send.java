@@ -3,41 +3,41 @@ package io.waystation.drill;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a send.
+ * The timing and outcome of one send.
  *
- * @param startNs when it was handed to the client
- * @param endNs when it was answered or given up; 0: not yet
- * @param place where the answer says that it is; only of an acknowledged one
- * @param resent whether the client sent it again because an answer was missing
+ * @param startNs the time at which the message was passed to the client
+ * @param endNs the time at which the send completed or failed; 0 while it is in flight
+ * @param location the message's location according to the acknowledgement; null without one
+ * @param resent whether the client resent the message because a response was missing
  */
 public record Send(
-        Label label,
+        MessageLabel label,
         long startNs,
         long endNs,
         Outcome outcome,
-        @Nullable Place place,
+        @Nullable Place location,
         boolean resent) {
 
-    /** What the sender knows. */
+    /** The outcome of a send as the producer sees it. */
     public enum Outcome {
         ACKNOWLEDGED,
-        /** Refused: it is not stored, says the client. */
+        /** The send was rejected, and the client reports that the message is not stored. */
         FAILED,
-        /** No answer that says what became of it. */
+        /** The producer has no response that shows whether the message is stored. */
         UNKNOWN
     }
 
-    static Send begun(Label label, long startNs) {
+    static Send started(MessageLabel label, long startNs) {
         return new Send(label, startNs, 0, Outcome.UNKNOWN, null, false);
     }
 
-    Send acknowledged(Place where, boolean again, long nowNs) {
-        return new Send(label, startNs, nowNs, Outcome.ACKNOWLEDGED, where, again);
+    Send acknowledged(Place acknowledgedAt, boolean wasResent, long nowNs) {
+        return new Send(label, startNs, nowNs, Outcome.ACKNOWLEDGED, acknowledgedAt, wasResent);
     }
 
     Send failed(boolean mayHaveHappened, long nowNs) {
-        Outcome found = mayHaveHappened ? Outcome.UNKNOWN : Outcome.FAILED;
-        return new Send(label, startNs, nowNs, found, null, false);
+        Outcome result = mayHaveHappened ? Outcome.UNKNOWN : Outcome.FAILED;
+        return new Send(label, startNs, nowNs, result, null, false);
     }
 
     boolean isAcknowledged() {

@@ -3,8 +3,8 @@ package io.waystation.drill;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.drill.api.ApiException;
+import io.waystation.drill.cluster.Awaiter;
 import io.waystation.drill.cluster.LocalCluster;
-import io.waystation.drill.cluster.Patience;
 import io.waystation.drill.cluster.SiteControl;
 
 import java.nio.charset.StandardCharsets;
@@ -19,27 +19,30 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Injects and repairs faults of whole sites. For one thread. */
+/** Injects and repairs faults that affect an entire site. Not thread-safe. */
 final class SiteFaults {
-    /** Longer than the site lease, so that a wrong failover has time to happen. */
-    private static final Duration HARMLESS_CUT = Duration.ofSeconds(15);
+    /**
+     * The duration of a partition that must not cause a failover. It exceeds the site lease, so
+     * that a wrong failover has time to happen.
+     */
+    private static final Duration TOLERATED_PARTITION = Duration.ofSeconds(15);
 
     private final LocalCluster cluster;
     private final SiteControl sites;
-    private final Patience patience;
+    private final Awaiter awaiter;
     private final Duration timeout;
     private final Set<String> lostSites = new TreeSet<>();
 
     /** The body size of each message in a retained store, by the store's id. */
-    private final Map<String, Map<Seen, Integer>> retained = new HashMap<>();
+    private final Map<String, Map<ObservedMessage, Integer>> retained = new HashMap<>();
 
     private String primary = "a";
     private int epoch = 1;
 
-    SiteFaults(LocalCluster cluster, Patience patience, Duration timeout) {
+    SiteFaults(LocalCluster cluster, Awaiter awaiter, Duration timeout) {
         this.cluster = cluster;
         this.sites = cluster.sites();
-        this.patience = patience;
+        this.awaiter = awaiter;
         this.timeout = timeout;
     }
 
@@ -47,8 +50,11 @@ final class SiteFaults {
         return primary;
     }
 
-    /** Injects a fault at the primary site. If the role must move, returns when it has. */
-    void begin(Fault fault) {
+    /**
+     * Injects a fault at the primary site. If the fault moves the primary role, waits until the
+     * role has moved.
+     */
+    void inject(Fault fault) {
         switch (fault) {
             case LINK_CUT -> sites.cutLink();
             case WITNESS_CUT -> sites.cutWitness(primary);
@@ -63,7 +69,7 @@ final class SiteFaults {
                                 sites.switchOver(SiteControl.other(primary));
                                 return "";
                             });
-            default -> throw new IllegalArgumentException(fault.word() + " is not a site fault");
+            default -> throw new IllegalArgumentException(fault.cliName() + " is not a site fault");
         }
         if (fault == Fault.SITE_KILL || fault == Fault.SITE_CUT) {
             lostSites.add(primary);
@@ -78,9 +84,9 @@ final class SiteFaults {
     /**
      * Repairs the fault and waits until the link works; fails if an unexpected failover happened.
      */
-    void end(Fault fault) {
+    void repair(Fault fault) {
         if (!movesPrimary(fault)) {
-            patience.let(HARMLESS_CUT);
+            awaiter.sleep(TOLERATED_PARTITION);
         }
         sites.heal();
         cluster.start(timeout);
@@ -88,25 +94,25 @@ final class SiteFaults {
     }
 
     /** Returns the messages of a topic that the lost sites have quarantined. */
-    Set<Seen> quarantined(String topic) {
-        Set<Seen> found = new HashSet<>();
+    Set<ObservedMessage> quarantined(String topic) {
+        Set<ObservedMessage> found = new HashSet<>();
         for (String site : lostSites) {
             sites.visitQuarantine(
                     site,
                     (entry, message) -> {
                         if (message.path("topic").asText().equals(topic)) {
-                            found.add(note(entry, message));
+                            found.add(recordQuarantined(entry, message));
                         }
                     });
         }
         return found;
     }
 
-    private Seen note(JsonNode entry, JsonNode message) {
+    private ObservedMessage recordQuarantined(JsonNode entry, JsonNode message) {
         byte[] body = Base64.getDecoder().decode(message.path("body").asText());
-        Seen seen =
-                new Seen(
-                        Label.ofBody(new String(body, StandardCharsets.UTF_8)),
+        ObservedMessage observed =
+                new ObservedMessage(
+                        MessageLabel.ofBody(new String(body, StandardCharsets.UTF_8)),
                         new Place(
                                 entry.path("group").asText(),
                                 message.path("queue").asInt(),
@@ -114,9 +120,9 @@ final class SiteFaults {
                         0);
         if (!SiteControl.isTail(entry)) {
             retained.computeIfAbsent(entry.path("id").asText(), _ -> new HashMap<>())
-                    .put(seen, body.length);
+                    .put(observed, body.length);
         }
-        return seen;
+        return observed;
     }
 
     /**
@@ -125,18 +131,21 @@ final class SiteFaults {
      *
      * @param stored the messages that the groups have at the end
      */
-    List<String> lossesAbove(long limit, List<Seen> stored) {
+    List<String> lossesAbove(long limit, List<ObservedMessage> stored) {
         Map<String, Long> losses = new TreeMap<>();
         lostSites.forEach(site -> losses.putAll(sites.quarantinedBytes(site)));
         retained.forEach((id, bodies) -> losses.put(id, lostBytes(bodies, stored)));
-        patience.say("bytes lost, by quarantine entry: " + losses);
+        awaiter.report("bytes lost, by quarantine entry: " + losses);
         return aboveLimit(losses, limit);
     }
 
-    /** A retained store also holds what was mirrored, so its size is not the loss. */
-    static long lostBytes(Map<Seen, Integer> bodyBytes, List<Seen> stored) {
+    /**
+     * Returns the total body size of the messages in a retained store that the group no longer has.
+     * The store also holds mirrored messages, so its size is not the loss.
+     */
+    static long lostBytes(Map<ObservedMessage, Integer> bodyBytes, List<ObservedMessage> stored) {
         return HistoryChecker.absentFrom(stored, bodyBytes.keySet()).stream()
-                .mapToLong(seen -> bodyBytes.getOrDefault(seen, 0))
+                .mapToLong(observed -> bodyBytes.getOrDefault(observed, 0))
                 .sum();
     }
 
@@ -166,7 +175,7 @@ final class SiteFaults {
     }
 
     private void retry(Supplier<String> problem) {
-        patience.await(
+        awaiter.await(
                 timeout,
                 () -> {
                     try {

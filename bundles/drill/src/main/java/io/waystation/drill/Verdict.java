@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a history amounts to.
+ * The result of checking a history.
  *
- * @param storedAgain copies beyond the first of messages that the client sent again for want of an
- *     answer: at least once is what it promises
- * @param violations those that were found, with a sentence for each case
+ * @param duplicates the number of duplicates caused by resends after a missing response, which
+ *     at-least-once delivery permits
+ * @param violations the violations found, with a description of each case
  */
 public record Verdict(
         long sent,
@@ -19,7 +19,7 @@ public record Verdict(
         long unknown,
         long stored,
         long received,
-        long storedAgain,
+        long duplicates,
         Map<Violation, List<String>> violations) {
 
     public Verdict {
@@ -28,26 +28,30 @@ public record Verdict(
         violations = copy;
     }
 
-    /** The same with what was found beside the history; nothing when there are no cases. */
+    /**
+     * Returns a copy with violations that were detected outside the history. An empty list adds
+     * nothing.
+     */
     Verdict with(Violation violation, List<String> cases) {
         Map<Violation, List<String>> all = new EnumMap<>(Violation.class);
         all.putAll(violations);
         if (!cases.isEmpty()) {
             all.put(violation, cases);
         }
-        return new Verdict(sent, acknowledged, failed, unknown, stored, received, storedAgain, all);
+        return new Verdict(sent, acknowledged, failed, unknown, stored, received, duplicates, all);
     }
 
     /**
-     * Whether nothing happened that must not.
+     * Returns whether all guarantees held.
      *
-     * @param notPromised that do not count: what the strategy does not promise
+     * @param tolerated the violations to ignore because the strategy does not guarantee their
+     *     absence
      */
-    public boolean isGood(Set<Violation> notPromised) {
-        return notPromised.containsAll(violations.keySet());
+    public boolean isGood(Set<Violation> tolerated) {
+        return tolerated.containsAll(violations.keySet());
     }
 
-    /** How often something happened. */
+    /** Returns the number of cases of a violation. */
     public int count(Violation violation) {
         return violations.getOrDefault(violation, List.of()).size();
     }

@@ -1,6 +1,6 @@
 package io.waystation.drill;
 
-/** What must not happen. */
+/** A breach of a guarantee that the drill checks. */
 public enum Violation {
     LOST("acknowledged but lost"),
     ELSEWHERE("stored at another offset than acknowledged"),
@@ -14,14 +14,14 @@ public enum Violation {
     STATES_DIFFER("replicas with diverged offsets, timers, half messages or settings"),
     LOSS_ABOVE_LIMIT("automatic site failover that lost more than dr.lag.bytesMax");
 
-    private final String text;
+    private final String description;
 
-    Violation(String text) {
-        this.text = text;
+    Violation(String description) {
+        this.description = description;
     }
 
-    /** In words. */
-    public String text() {
-        return text;
+    /** Returns a description of the violation for the report. */
+    public String description() {
+        return description;
     }
 }

@@ -1,9 +1,10 @@
 /**
- * The drill: a cluster on this machine under load, faults, and a verdict from the whole history of
- * what was sent and read. {@link io.waystation.drill.Drill} runs it, {@link
- * io.waystation.drill.HistoryChecker} judges.
+ * Fault-injection tests against a local cluster. {@link io.waystation.drill.Drill} puts the cluster
+ * under load and injects faults, and {@link io.waystation.drill.HistoryChecker} then checks the
+ * history of all sent and read messages.
  *
- * <p>Times are {@link System#nanoTime} of the drill's process: clients and faults share one clock.
+ * <p>All times are {@link System#nanoTime} values of the drill's process, so clients and faults
+ * share one clock.
  */
 @NullMarked
 package io.waystation.drill;

@@ -10,13 +10,16 @@ import java.util.Map;
 final class SiteFaultsTest {
     @Test
     void aRetainedStoreLosesOnlyWhatTheGroupLacks() {
-        Map<Seen, Integer> store = Map.of(seen(1, 0, 0), 100, seen(2, 1, 0), 20, seen(3, 2, 0), 3);
+        Map<ObservedMessage, Integer> store =
+                Map.of(observed(1, 0, 0), 100, observed(2, 1, 0), 20, observed(3, 2, 0), 3);
 
-        assertEquals(23, SiteFaults.lostBytes(store, List.of(seen(1, 0, 7), seen(4, 1, 8))));
+        assertEquals(
+                23, SiteFaults.lostBytes(store, List.of(observed(1, 0, 7), observed(4, 1, 8))));
     }
 
-    private static Seen seen(long sequence, long offset, long atNs) {
-        return new Seen(new Label("p", sequence), new Place("g1", 0, offset), atNs);
+    private static ObservedMessage observed(long sequence, long offset, long atNs) {
+        return new ObservedMessage(
+                new MessageLabel("p", sequence), new Place("g1", 0, offset), atNs);
     }
 
     @Test

@@ -30,7 +30,9 @@ import javax.net.ssl.SSLException;
 /** A session with a node's HTTP API. Every failure is an {@link ApiException}. Not thread-safe. */
 public final class ApiClient implements AutoCloseable {
 
-    /** In the data directory, readable only by the node's user. */
+    /**
+     * The name of the key file in the node's data directory, which only the node's user can read.
+     */
     private static final String LOCAL_KEY = "local-key";
 
     private static final int OK_MAX = 299;
@@ -61,7 +63,7 @@ public final class ApiClient implements AutoCloseable {
     /**
      * Signs in to a node on this machine with the key in its data directory.
      *
-     * @param timeout for each request
+     * @param timeout the timeout of each request
      */
     public static ApiClient local(String url, Path dataDirectory, Duration timeout) {
         HttpClient.Builder builder =
@@ -84,13 +86,18 @@ public final class ApiClient implements AutoCloseable {
     /**
      * Signs in as a user.
      *
-     * @param timeout for each request
+     * @param timeout the timeout of each request
      */
     public static ApiClient of(String url, String name, String password, Duration timeout) {
         return of(url, name, password, timeout, null);
     }
 
-    /** Signs in as a user, trusting the certificates in a file; null trusts Java's authorities. */
+    /**
+     * Signs in as a user.
+     *
+     * @param authorities a file of trusted CA certificates, or null for the JVM's default trust
+     *     store
+     */
     public static ApiClient of(
             String url,
             String name,
@@ -106,7 +113,12 @@ public final class ApiClient implements AutoCloseable {
         return withToken(url, token, timeout, null);
     }
 
-    /** Uses a token, trusting the certificates in a file; null trusts Java's authorities. */
+    /**
+     * Creates a client that authenticates with an API token.
+     *
+     * @param authorities a file of trusted CA certificates, or null for the JVM's default trust
+     *     store
+     */
     public static ApiClient withToken(
             String url, String token, Duration timeout, @Nullable Path authorities) {
         ApiClient client = new ApiClient(url, timeout, trusting(authorities));
@@ -211,7 +223,7 @@ public final class ApiClient implements AutoCloseable {
     public void close() {
         try {
             delete("/session");
-        } catch (ApiException gone) {
+        } catch (ApiException ignored) {
             // The session expires on its own.
         }
         http.close();

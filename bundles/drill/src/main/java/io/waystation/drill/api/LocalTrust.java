@@ -20,12 +20,15 @@ import javax.net.ssl.SSLContext;
 public record LocalTrust(List<Path> dataDirectories) {
     private static final String CLUSTER = "tls/local-trust.pem";
 
-    /** Returns the trust of one node. */
+    /** Returns the trust configuration for the node with the given data directory. */
     public static LocalTrust of(Path dataDirectory) {
         return new LocalTrust(List.of(dataDirectory));
     }
 
-    /** Returns options for name servers and brokers: TLS while a node has it enabled. */
+    /**
+     * Returns the client TLS options for name servers and brokers. They use TLS while any node has
+     * it enabled.
+     */
     public TlsOptions clientTls() {
         return TlsOptions.dynamic(
                 () -> !existing(CLUSTER).isEmpty(), () -> false, () -> trusting(CLUSTER));

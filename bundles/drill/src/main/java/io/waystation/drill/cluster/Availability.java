@@ -5,27 +5,33 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Judges whether the groups of a cluster can be used.
+ * Checks whether the broker groups of a cluster are available.
  *
- * @param plan what there should be
+ * @param plan the expected nodes and groups
  */
 record Availability(ClusterPlan plan) {
 
-    /** Replicas in sync without which a master refuses writes, as shipped. */
+    /** The default minimum number of in-sync replicas, below which a master refuses writes. */
     private static final int IN_SYNC_MIN = 2;
 
-    /** Groups without a master that takes messages, in words; empty: there are none. */
-    String missing(ClusterStatus status) {
-        return those(
+    /**
+     * Describes the groups that have no writable master, or returns an empty string if there are
+     * none.
+     */
+    String notWritable(ClusterStatus status) {
+        return describeFailing(
                 "no writable master: ",
                 status,
                 (site, group) ->
                         inSync(site, group) >= Math.min(IN_SYNC_MIN, group.nodes().size()));
     }
 
-    /** Groups that lack a replica in sync, in words; empty: there are none. */
+    /**
+     * Describes the groups with a replica that is not in sync, or returns an empty string if there
+     * are none.
+     */
     String notInSync(ClusterStatus status) {
-        return those(
+        return describeFailing(
                 "not in sync: ",
                 status,
                 (site, group) ->
@@ -38,14 +44,19 @@ record Availability(ClusterPlan plan) {
         return status.master(group.name()).map(ReplicaStatus::inSync).orElse(List.of()).size();
     }
 
-    private String those(
-            String what, ClusterStatus status, BiPredicate<ClusterStatus, ClusterPlan.Group> fine) {
+    private String describeFailing(
+            String prefix,
+            ClusterStatus status,
+            BiPredicate<ClusterStatus, ClusterPlan.Group> condition) {
         List<ClusterStatus> sites = plan.sites().names().stream().map(status::ofSite).toList();
         String groups =
                 plan.placement().stream()
-                        .filter(group -> !sites.stream().allMatch(site -> fine.test(site, group)))
+                        .filter(
+                                group ->
+                                        !sites.stream()
+                                                .allMatch(site -> condition.test(site, group)))
                         .map(ClusterPlan.Group::name)
                         .collect(Collectors.joining(", "));
-        return groups.isEmpty() ? "" : what + groups;
+        return groups.isEmpty() ? "" : prefix + groups;
     }
 }

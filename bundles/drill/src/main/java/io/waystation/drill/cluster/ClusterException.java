@@ -1,13 +1,11 @@
 package io.waystation.drill.cluster;
 
-/** Something about a cluster on this machine that its user can do something about. */
+/** Signals a problem with a local cluster that the user can act on. */
 public final class ClusterException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /**
-     * @param message a sentence for the user
-     */
+    /** Creates an exception with a message that is shown to the user. */
     public ClusterException(String message) {
         super(message);
     }

@@ -18,9 +18,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What is known of a local cluster between two commands: {@code cluster.json} in its folder.
+ * The state of a local cluster that persists between commands, stored as {@code cluster.json} in
+ * the cluster's directory.
  *
- * @param secret that its nodes share
+ * @param secret the shared secret of the nodes
  */
 record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
 
@@ -34,15 +35,15 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
         nodes = List.copyOf(nodes);
     }
 
-    static Path in(Path folder) {
-        return folder.resolve("cluster.json");
+    static Path in(Path directory) {
+        return directory.resolve("cluster.json");
     }
 
-    static ClusterFile read(Path folder) {
-        Path file = in(folder);
+    static ClusterFile read(Path directory) {
+        Path file = in(directory);
         if (!Files.exists(file)) {
             throw new ClusterException(
-                    "No cluster in " + folder + " (" + file.getFileName() + " is missing)");
+                    "No cluster in " + directory + " (" + file.getFileName() + " is missing)");
         }
         try {
             JsonNode json = JSON.readTree(file.toFile());
@@ -52,7 +53,7 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
                     .forEach(entry -> settings.put(entry.getKey(), entry.getValue().asText()));
             List<ClusterNode> nodes = new ArrayList<>();
             for (JsonNode node : json.required("nodes")) {
-                nodes.add(node(folder, node));
+                nodes.add(node(directory, node));
             }
             SiteLayout sites = SiteLayout.valueOf(json.path("sites").asText(SiteLayout.ONE.name()));
             ClusterPlan plan =
@@ -68,13 +69,13 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
         }
     }
 
-    private static ClusterNode node(Path folder, JsonNode json) {
+    private static ClusterNode node(Path directory, JsonNode json) {
         String name = json.required("node").asText();
         int firstPort = json.required("firstPort").asInt();
         JsonNode pid = json.get("pid");
         return new ClusterNode(
                 name,
-                folder.resolve(name),
+                directory.resolve(name),
                 json.path("host").asText(ClusterNode.LOOPBACK),
                 firstPort,
                 json.path("brokerPort").asInt(firstPort + FIRST_RELEASE_BROKER_OFFSET),
@@ -83,8 +84,8 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
                         : new NodeProcess(pid.asLong(), json.required("startTicks").asLong()));
     }
 
-    /** Replaces the file in one step, so that a reader never sees half of it. */
-    void write(Path folder) {
+    /** Replaces the file atomically, so that a reader never sees a partial write. */
+    void write(Path directory) {
         ObjectNode json = JSON.createObjectNode();
         json.put("strategy", plan.strategy()).put("groups", plan.groups()).put("secret", secret);
         json.put("sites", plan.sites().name());
@@ -102,9 +103,9 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
             }
         }
         try {
-            DurableFiles.replace(in(folder), JSON.writeValueAsBytes(json));
+            DurableFiles.replace(in(directory), JSON.writeValueAsBytes(json));
         } catch (IOException e) {
-            throw new ClusterException(in(folder) + " cannot be written: " + e, e);
+            throw new ClusterException(in(directory) + " cannot be written: " + e, e);
         }
     }
 
@@ -130,22 +131,20 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
                         .toList());
     }
 
-    /** The same with a node more, which is in no group yet. */
-    ClusterFile withNew(ClusterNode node) {
+    /** Returns a copy with an additional node, which has no replicas yet. */
+    ClusterFile withAddedNode(ClusterNode node) {
         List<ClusterNode> more = new ArrayList<>(nodes);
         more.add(node);
         return new ClusterFile(plan.withNodes(more.size()), secret, more);
     }
 
-    /**
-     * The text of the settings of a node that joins: it knows the first one, and not the others.
-     */
-    String settingsOfNew(ClusterNode node) {
+    /** Returns the settings file of a joining node, which lists only the first node as its peer. */
+    String settingsOfJoining(ClusterNode node) {
         return new ClusterFile(plan.withNodes(1), secret, List.of(nodes.getFirst(), node))
                 .settingsOf(node);
     }
 
-    /** The name servers, as clients are given them. */
+    /** Returns the name server list in the format that clients expect. */
     String nameServers() {
         return String.join(
                 ";",
@@ -155,7 +154,7 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
                         .toList());
     }
 
-    /** The text of a node's {@code etc/waystation.properties}. */
+    /** Returns the content of a node's {@code etc/waystation.properties}. */
     String settingsOf(ClusterNode node) {
         if (plan.sites() != SiteLayout.ONE) {
             return new LinkedSettings(this).of(node);
@@ -196,7 +195,7 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
         if (plan.isVoteOnly(node.name())) {
             settings.put("node.roles", "nameserver,console");
         }
-        // Only where it is used: the first release rejects the key.
+        // Set the API port only on nodes that need it, because the first release rejects the key.
         if (!settings.getOrDefault("node.roles", "console").contains("console")) {
             settings.putIfAbsent("api.port", Integer.toString(node.apiPort()));
         }

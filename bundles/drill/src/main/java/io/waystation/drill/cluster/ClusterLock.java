@@ -6,31 +6,36 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Lets one at a time change a local cluster. The operating system frees it with the process. */
+/**
+ * A file lock that allows only one command at a time to change a local cluster. The operating
+ * system releases it when the process exits.
+ */
 final class ClusterLock implements AutoCloseable {
 
     private final FileChannel channel;
 
     /**
-     * @throws ClusterException when somebody else has it
+     * Acquires the lock.
+     *
+     * @throws ClusterException if the lock is already held
      */
-    ClusterLock(Path folder) {
+    ClusterLock(Path directory) {
         try {
             channel =
                     FileChannel.open(
-                            folder.resolve("cluster.lock"),
+                            directory.resolve("cluster.lock"),
                             StandardOpenOption.CREATE,
                             StandardOpenOption.WRITE);
-            if (!isOurs(channel)) {
+            if (!tryLock(channel)) {
                 channel.close();
-                throw new ClusterException("Another command is using the cluster in " + folder);
+                throw new ClusterException("Another command is using the cluster in " + directory);
             }
         } catch (IOException e) {
-            throw new ClusterException("Cannot lock " + folder + ": " + e, e);
+            throw new ClusterException("Cannot lock " + directory + ": " + e, e);
         }
     }
 
-    private static boolean isOurs(FileChannel channel) throws IOException {
+    private static boolean tryLock(FileChannel channel) throws IOException {
         try {
             return channel.tryLock() != null;
         } catch (OverlappingFileLockException takenByThisProcess) {

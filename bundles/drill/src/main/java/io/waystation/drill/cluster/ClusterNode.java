@@ -12,12 +12,12 @@ import java.time.Duration;
 /**
  * A node of a local cluster.
  *
- * @param home its folder
- * @param host its address
- * @param firstPort of its row of ports: name server, exchange of routes, node to node, console,
- *     API, two VIP ports, then one for each group
- * @param brokerPort of the first group
- * @param process what was started last; null before
+ * @param home the node's home directory
+ * @param host the node's IP address
+ * @param firstPort the first of the node's consecutive ports: name server, route exchange,
+ *     inter-node transport, console, API, two VIP ports, then one for each group
+ * @param brokerPort the port of the first group
+ * @param process the most recently started process, or null if the node has never been started
  */
 record ClusterNode(
         String name,
@@ -27,18 +27,18 @@ record ClusterNode(
         int brokerPort,
         @Nullable NodeProcess process) {
 
-    /** The host of nodes that are on this machine like any other process. */
+    /** The address of nodes that have no network namespace of their own. */
     static final String LOOPBACK = "127.0.0.1";
 
-    /** Ports in front of those of the groups. */
-    static final int PORTS_OF_NODE = 7;
+    /** The number of a node's ports that precede the ports of its groups. */
+    static final int FIXED_PORTS = 7;
 
-    /** Long enough for a hand-over. */
+    /** The timeout of API requests, which is long enough for a hand-over. */
     private static final Duration API_TIMEOUT = Duration.ofSeconds(10);
 
     /** Creates a node that has never been started. */
     ClusterNode(String name, Path home, String host, int firstPort) {
-        this(name, home, host, firstPort, firstPort + PORTS_OF_NODE, null);
+        this(name, home, host, firstPort, firstPort + FIXED_PORTS, null);
     }
 
     ClusterNode with(NodeProcess started) {
@@ -86,7 +86,9 @@ record ClusterNode(
     }
 
     /**
-     * @param group index of the group among all of the cluster
+     * Returns the client address of this node's broker for a group.
+     *
+     * @param group the index of the group among all groups of the cluster
      */
     String broker(int group) {
         return address(brokerPort() + group);
@@ -107,12 +109,15 @@ record ClusterNode(
         return host + ":" + port;
     }
 
-    /** Its own keys as a client user; absent before there are client users. */
+    /**
+     * Returns the file with the node's own client credentials. The file does not exist until there
+     * are client users.
+     */
     Path clientKeys() {
         return home.resolve("data").resolve("client-keys");
     }
 
-    /** What the node prints. */
+    /** Returns the file that receives the node's standard output and error. */
     Path output() {
         return home.resolve("log").resolve("output.log");
     }

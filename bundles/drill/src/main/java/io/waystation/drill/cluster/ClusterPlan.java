@@ -7,14 +7,14 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * What a cluster is made of. Nodes are n1, n2, …, groups g1, g2, …; the preferred master of g1 is
- * n1, of g2 is n2, and so on around.
+ * The layout of a local cluster. Nodes are named n1, n2, … and groups g1, g2, …. Preferred masters
+ * are assigned round-robin: n1 for g1, n2 for g2, and so on.
  *
- * @param nodes 1 to 9
- * @param groups 1 to 64 broker groups
- * @param strategy how the groups replicate; {@code single}: each has one replica
- * @param settings further settings of every node
- * @param sites with two sites, each has this many nodes and all groups
+ * @param nodes the number of nodes, 1 to 9
+ * @param groups the number of broker groups, 1 to 64
+ * @param strategy the replication strategy; with {@code single}, each group has one replica
+ * @param settings additional settings for every node
+ * @param sites the site layout; with two sites, each has {@code nodes} nodes and all groups
  */
 public record ClusterPlan(
         int nodes, int groups, String strategy, Map<String, String> settings, SiteLayout sites) {
@@ -25,16 +25,18 @@ public record ClusterPlan(
     /** The setting that lists the zones, which are assigned to the nodes in turn. */
     public static final String ZONES = "node.zone";
 
-    /** Nodes of this zone vote and have no replicas. */
+    /** The zone whose nodes are controller voters without replicas. */
     private static final String WITNESS_ZONE = "witness";
 
-    private static final int REPLICAS_IN_TWO_ROOMS = 4;
+    private static final int REPLICAS_IN_TWO_ZONES = 4;
     private static final int NODES_MAX = 9;
     private static final int GROUPS_MAX = 64;
     private static final int REPLICAS_MAX = 3;
 
     /**
-     * @throws IllegalArgumentException when it cannot be
+     * Validates the plan.
+     *
+     * @throws IllegalArgumentException if a count is out of range or does not suit the strategy
      */
     public ClusterPlan {
         if (nodes < 1 || nodes > NODES_MAX) {
@@ -55,8 +57,8 @@ public record ClusterPlan(
         this(nodes, groups, strategy, settings, SiteLayout.ONE);
     }
 
-    ClusterPlan withNodes(int others) {
-        return new ClusterPlan(others, groups, strategy, settings);
+    ClusterPlan withNodes(int nodeCount) {
+        return new ClusterPlan(nodeCount, groups, strategy, settings);
     }
 
     /** A broker group and the nodes that have a replica of it, the preferred master first. */
@@ -74,7 +76,7 @@ public record ClusterPlan(
     }
 
     /** Returns all nodes in the zone of a node. */
-    public List<String> zoneOf(String node) {
+    public List<String> nodesInZoneOf(String node) {
         return nodeNames().stream().filter(other -> zone(other).equals(zone(node))).toList();
     }
 
@@ -82,7 +84,7 @@ public record ClusterPlan(
         return !strategy.equals(SINGLE) && zone(node).equals(WITNESS_ZONE);
     }
 
-    /** In the order of their ports. */
+    /** Returns the names of all nodes, in the order in which they are assigned ports. */
     public List<String> nodeNames() {
         List<String> names = new ArrayList<>();
         sites.names()
@@ -96,7 +98,7 @@ public record ClusterPlan(
         return List.copyOf(names);
     }
 
-    /** The groups, in the order in which they get their ports. */
+    /** Returns the groups and their replicas, in the order in which they are assigned ports. */
     public List<Group> placement() {
         return placement(sites.names().getFirst());
     }
@@ -107,7 +109,7 @@ public record ClusterPlan(
                         .mapToObj(number -> site + number)
                         .filter(node -> !isVoteOnly(node))
                         .toList();
-        int replicasMax = brokers.size() < nodes ? REPLICAS_IN_TWO_ROOMS : REPLICAS_MAX;
+        int replicasMax = brokers.size() < nodes ? REPLICAS_IN_TWO_ZONES : REPLICAS_MAX;
         int replicas = strategy.equals(SINGLE) ? 1 : Math.min(brokers.size(), replicasMax);
         return IntStream.range(0, groups)
                 .mapToObj(
@@ -120,7 +122,7 @@ public record ClusterPlan(
                 .toList();
     }
 
-    /** In a fixed order, as they are written. */
+    /** Returns the settings sorted by key, so that they are written in a fixed order. */
     Map<String, String> sortedSettings() {
         return new TreeMap<>(settings);
     }

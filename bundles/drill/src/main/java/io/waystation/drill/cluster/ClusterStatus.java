@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What the nodes of a cluster said when they were asked, one about the time of the other. */
+/** The status of all nodes of a cluster, queried at about the same time. */
 public record ClusterStatus(List<NodeStatus> nodes) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -24,19 +24,19 @@ public record ClusterStatus(List<NodeStatus> nodes) {
                 nodes.stream().filter(node -> node.node().startsWith(site)).toList());
     }
 
-    /** All replicas of a group. */
+    /** Returns the replicas of a group. */
     public List<ReplicaStatus> replicas(String group) {
         return replicas().filter(replica -> replica.group().equals(group)).toList();
     }
 
-    /** All replicas. */
+    /** Returns the replicas of all groups. */
     public Stream<ReplicaStatus> replicas() {
         return nodes.stream().flatMap(node -> node.replicas().stream());
     }
 
     /**
-     * The master of a group: where an old one has not heard of its end yet, the one with the higher
-     * term.
+     * Returns the master of a group. If a deposed master still reports itself as master, the
+     * replica with the higher term is returned.
      */
     public Optional<ReplicaStatus> master(String group) {
         return replicas(group).stream()
@@ -45,9 +45,9 @@ public record ClusterStatus(List<NodeStatus> nodes) {
     }
 
     /**
-     * One JSON object in one line.
+     * Formats the status as a single-line JSON object.
      *
-     * @param controllerLeader as {@link LocalCluster#controllerLeader}
+     * @param controllerLeader the result of {@link LocalCluster#controllerLeader}
      */
     public String json(String controllerLeader) {
         ObjectNode json = JSON.createObjectNode().put("controllerLeader", controllerLeader);

@@ -10,7 +10,9 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Delivers each chunk of a stream a fixed time after its arrival. For one consumer thread. */
+/**
+ * Delivers each chunk of a stream a fixed time after its arrival. Only one thread may read from it.
+ */
 final class DelayLine implements AutoCloseable {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int CHUNKS_IN_FLIGHT_MAX = 512;
@@ -21,7 +23,7 @@ final class DelayLine implements AutoCloseable {
     private final BlockingQueue<Chunk> inFlight = new ArrayBlockingQueue<>(CHUNKS_IN_FLIGHT_MAX);
     private final @Nullable Thread reader;
 
-    /** Waits until a chunk is due. */
+    /** A delayed chunk, whose {@code await} blocks until the chunk is due. */
     private interface Chunk {
         byte[] await() throws IOException, InterruptedException;
     }

@@ -13,14 +13,16 @@ import java.util.stream.IntStream;
  * each process claims a block, by binding its first port, and cycles through it. Thread-safe.
  */
 public final class FreePorts {
-    /** The blocks end below the kernel's ephemeral ports. */
+    /**
+     * The first port of the first block. All blocks lie below the kernel's ephemeral port range.
+     */
     private static final int FIRST = 20_001;
 
     private static final int BLOCK_SIZE = 1_500;
     private static final int BLOCKS = 8;
     private static final int ATTEMPTS_MAX = 200;
 
-    /** Left before each row for a broker's VIP port. */
+    /** The number of ports left free before each range, for a broker's VIP port. */
     private static final int GAP = 2;
 
     private static @Nullable ServerSocket claim;

@@ -7,8 +7,10 @@ import io.waystation.drill.api.ApiException;
 
 /** Checks the DR link of two local sites through the HTTP API. */
 record LinkProbe(ClusterFile cluster) {
-    /** Returns what keeps a group from being mirrored; empty if all are. */
-    String missing() {
+    /**
+     * Returns the reason why a group is not being mirrored, or an empty string if all groups are.
+     */
+    String problem() {
         try (ApiClient api = cluster.nodes().getFirst().api(cluster.plan())) {
             JsonNode links = api.get("/dr");
             for (JsonNode link : links) {

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The settings of the nodes of two linked local sites: each site is a cluster of its own. */
+/**
+ * Generates the node settings for two local sites with a DR link. Each site is a separate cluster.
+ */
 record LinkedSettings(ClusterFile cluster) {
     /** Returns the text of a node's {@code etc/waystation.properties}. */
     String of(ClusterNode node) {

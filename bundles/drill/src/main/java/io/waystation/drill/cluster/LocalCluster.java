@@ -26,104 +26,112 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A cluster of node processes on this machine, in one folder. What changes it waits until it is
- * done, tells meanwhile what it waits for, and gives up after the time it is given. Not
- * thread-safe, but {@link #status} can be asked by any thread; two processes that change one
- * cluster are kept apart.
+ * A cluster of node processes on this machine, with all its files in one directory. Methods that
+ * change the cluster block until the change is complete, report progress meanwhile, and fail after
+ * their timeout.
+ *
+ * <p>Not thread-safe, except for {@link #status}. A file lock keeps two processes from changing the
+ * same cluster at once.
  */
 public final class LocalCluster implements AutoCloseable {
 
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(40);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(40);
 
-    /** A process that waits for a slow disk ends when it has been answered. */
-    private static final Duration KILL_LIMIT = Duration.ofMinutes(3);
+    /**
+     * The timeout for a killed process to exit. A process that is blocked on a slow disk exits only
+     * when its I/O completes.
+     */
+    private static final Duration KILL_TIMEOUT = Duration.ofMinutes(3);
 
     private static final int SECRET_BYTES = 16;
 
-    private final Path folder;
-    private final Launch launch;
-    private final Patience patience;
+    private final Path directory;
+    private final NodeLauncher launcher;
+    private final Awaiter awaiter;
     private final StatusReader reader;
 
     private volatile ClusterFile file;
-    private @Nullable Cables cables;
+    private @Nullable NetworkLinks cables;
     private @Nullable SiteControl sites;
 
-    private LocalCluster(Path folder, ClusterFile file, Launch launch, Consumer<String> progress) {
-        this.folder = folder;
+    private LocalCluster(
+            Path directory, ClusterFile file, NodeLauncher launcher, Consumer<String> progress) {
+        this.directory = directory;
         this.file = file;
-        this.launch = launch;
-        patience = new Patience(progress);
+        this.launcher = launcher;
+        awaiter = new Awaiter(progress);
         reader =
                 new StatusReader(
                         file.nameServers(), file.nodes().getFirst().clientKeys(), clientTls());
     }
 
     /**
-     * Prepares a cluster whose nodes do not run yet: chooses ports, writes the nodes' settings.
+     * Creates a cluster without starting it: allocates ports and writes the nodes' settings.
      *
-     * @param folder made if absent
+     * @param directory the cluster's directory, which is created if absent
      * @param program {@code bin/waystation} of the installation whose code the nodes run
-     * @param progress gets lines for the user
-     * @throws ClusterException when there is a cluster in the folder
+     * @param progress receives progress messages for the user
+     * @throws ClusterException if the directory already contains a cluster
      */
     public static LocalCluster create(
-            Path folder, ClusterPlan plan, Path program, Consumer<String> progress) {
-        return create(folder, plan, name -> ClusterNode.LOOPBACK, onLoopback(program), progress);
+            Path directory, ClusterPlan plan, Path program, Consumer<String> progress) {
+        return create(directory, plan, name -> ClusterNode.LOOPBACK, onLoopback(program), progress);
     }
 
     /**
-     * The same with a network namespace for each node, which ends with this object; this process
-     * needs one of its own, and is the router between them.
+     * Creates a cluster like {@link #create}, with a network namespace for each node. The
+     * namespaces last until this object is closed. This process routes between them and must run in
+     * a namespace of its own.
      *
-     * @throws ClusterException when no namespaces can be made, too
+     * @throws ClusterException if the directory already contains a cluster, or the namespaces
+     *     cannot be created
      */
     public static LocalCluster createApart(
-            Path folder, ClusterPlan plan, Path program, Consumer<String> progress) {
+            Path directory, ClusterPlan plan, Path program, Consumer<String> progress) {
         Namespaces network = new Namespaces(plan.nodeNames());
-        Launch launch = new Launch(program, network::entrance);
-        LocalCluster cluster = create(folder, plan, network::host, launch, progress);
+        NodeLauncher launcher = new NodeLauncher(program, network::entrance);
+        LocalCluster cluster = create(directory, plan, network::host, launcher, progress);
         cluster.cables = network;
         return cluster;
     }
 
-    private static Launch onLoopback(Path program) {
-        return new Launch(program, name -> List.of());
+    private static NodeLauncher onLoopback(Path program) {
+        return new NodeLauncher(program, name -> List.of());
     }
 
     private static LocalCluster create(
-            Path folder,
+            Path directory,
             ClusterPlan plan,
             Function<String, String> host,
-            Launch launch,
+            NodeLauncher launcher,
             Consumer<String> progress) {
-        if (exists(folder)) {
-            throw new ClusterException("A cluster already exists in " + folder);
+        if (exists(directory)) {
+            throw new ClusterException("A cluster already exists in " + directory);
         }
         boolean isLinked = plan.sites() != SiteLayout.ONE;
-        int portsOfNode = ClusterNode.PORTS_OF_NODE + plan.groups() + (isLinked ? 1 : 0);
-        int firstPort = FreePorts.row(plan.nodeNames().size() * portsOfNode);
+        int portsPerNode = ClusterNode.FIXED_PORTS + plan.groups() + (isLinked ? 1 : 0);
+        int firstPort = FreePorts.row(plan.nodeNames().size() * portsPerNode);
         byte[] secret = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
         List<ClusterNode> nodes = new ArrayList<>();
         for (String name : plan.nodeNames()) {
-            int port = firstPort + nodes.size() * portsOfNode;
-            nodes.add(new ClusterNode(name, folder.resolve(name), host.apply(name), port));
+            int port = firstPort + nodes.size() * portsPerNode;
+            nodes.add(new ClusterNode(name, directory.resolve(name), host.apply(name), port));
         }
         ClusterFile file = new ClusterFile(plan, HexFormat.of().formatHex(secret), nodes);
         nodes.forEach(node -> node.createHome(file.settingsOf(node)));
         if (isLinked) {
-            SharedLinkKey.create(folder);
+            SharedLinkKey.create(directory);
         }
-        file.write(folder);
-        return new LocalCluster(folder, file, launch, progress);
+        file.write(directory);
+        return new LocalCluster(directory, file, launcher, progress);
     }
 
     /**
-     * What the nodes reach each other by: relays, unless they are apart; it ends with this object.
-     * Before their first start.
+     * Returns the links between the nodes: their network namespaces if they have any, otherwise TCP
+     * relays. Call it before the nodes first start. The links are closed with this object.
      */
-    public Cables cables() {
+    public NetworkLinks cables() {
         if (cables == null) {
             cables = new Relays(file.nodes());
         }
@@ -131,8 +139,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Returns control over the two sites, which ends with this object. Call it before their first
-     * start.
+     * Returns the control of the two sites, which is closed with this object. Call it before the
+     * nodes first start.
      */
     public SiteControl sites() {
         if (sites == null) {
@@ -146,57 +154,60 @@ public final class LocalCluster implements AutoCloseable {
         return file.node(name).home();
     }
 
-    /** Whether there is a cluster in a folder. */
-    public static boolean exists(Path folder) {
-        return Files.exists(ClusterFile.in(folder));
+    /** Returns whether a directory contains a cluster. */
+    public static boolean exists(Path directory) {
+        return Files.exists(ClusterFile.in(directory));
     }
 
     /**
-     * The cluster in a folder.
+     * Opens the cluster in a directory.
      *
-     * @throws ClusterException when there is none
+     * @throws ClusterException if the directory contains no cluster
      */
-    public static LocalCluster open(Path folder, Path program, Consumer<String> progress) {
-        return new LocalCluster(folder, ClusterFile.read(folder), onLoopback(program), progress);
+    public static LocalCluster open(Path directory, Path program, Consumer<String> progress) {
+        return new LocalCluster(
+                directory, ClusterFile.read(directory), onLoopback(program), progress);
     }
 
     public ClusterPlan plan() {
         return file.plan();
     }
 
-    /** The name servers, joined by {@code ;} as clients are given them. */
+    /** Returns the name server addresses, separated by {@code ;} as clients expect. */
     public String nameServers() {
         return file.nameServers();
     }
 
     /**
-     * Starts the nodes that do not run, waits until all are ready and every group has a master that
-     * takes messages.
+     * Starts the nodes that are not running, and waits until all nodes are ready and every group
+     * has a writable master.
      */
-    public void start(Duration limit) {
-        start(file.nodes().stream().map(ClusterNode::name).toList(), limit);
-        awaitMasters(limit);
+    public void start(Duration timeout) {
+        start(file.nodes().stream().map(ClusterNode::name).toList(), timeout);
+        awaitMasters(timeout);
         if (plan().sites() != SiteLayout.ONE) {
-            patience.await(limit, new LinkProbe(file)::missing);
+            awaiter.await(timeout, new LinkProbe(file)::problem);
         }
     }
 
-    /** Starts those of these nodes that do not run, and waits until all of these are ready. */
-    public void start(List<String> names, Duration limit) {
-        try (ClusterLock lock = new ClusterLock(folder)) {
+    /** Starts each named node that is not running, and waits until all named nodes are ready. */
+    public void start(List<String> names, Duration timeout) {
+        try (ClusterLock lock = new ClusterLock(directory)) {
             names.stream().map(file::node).filter(node -> !node.isRunning()).forEach(this::launch);
-            awaitReady(names.stream().map(file::node).toList(), limit);
+            awaitReady(names.stream().map(file::node).toList(), timeout);
         }
     }
 
     /**
-     * Starts a further node, which joins through the first one, and waits until it is ready. It has
-     * no replica and no vote yet, and the others' settings stay as they are.
+     * Starts an additional node, which joins through the first node, and waits until it is ready.
+     * The new node has no replica and is not a voter. The settings of the other nodes are
+     * unchanged.
      *
-     * @return its name
-     * @throws ClusterException when the strategy is {@code single}: its nodes are alone
+     * @return the name of the new node
+     * @throws ClusterException if the cluster has two sites, or its strategy is {@code single},
+     *     whose nodes are standalone
      */
-    public String add(Duration limit) {
+    public String add(Duration timeout) {
         if (plan().sites() != SiteLayout.ONE) {
             throw new ClusterException(
                     "Adding a node is not supported in a local cluster with two sites");
@@ -206,50 +217,51 @@ public final class LocalCluster implements AutoCloseable {
                     "Nodes with the single strategy are standalone and cannot be joined");
         }
         String name = ClusterPlan.node(file.nodes().size());
-        try (ClusterLock lock = new ClusterLock(folder)) {
-            int port = FreePorts.row(ClusterNode.PORTS_OF_NODE + plan().groups());
-            Path home = folder.resolve(name);
+        try (ClusterLock lock = new ClusterLock(directory)) {
+            int port = FreePorts.row(ClusterNode.FIXED_PORTS + plan().groups());
+            Path home = directory.resolve(name);
             ClusterNode node = new ClusterNode(name, home, ClusterNode.LOOPBACK, port);
-            node.createHome(file.settingsOfNew(node));
-            file = file.withNew(node);
+            node.createHome(file.settingsOfJoining(node));
+            file = file.withAddedNode(node);
             launch(node);
-            awaitReady(List.of(file.node(name)), limit);
+            awaitReady(List.of(file.node(name)), timeout);
         }
         return name;
     }
 
     /**
-     * Waits until every group has a master with enough replicas in sync to take messages.
+     * Waits until every group has a master with enough in-sync replicas to accept writes.
      *
-     * @return what the nodes said then; by now another may be master
+     * @return the status that met the condition; a master may have changed since
      */
-    public ClusterStatus awaitMasters(Duration limit) {
+    public ClusterStatus awaitMasters(Duration timeout) {
         Availability availability = new Availability(plan());
-        ClusterStatus[] seen = {status()};
-        patience.await(
-                limit,
+        ClusterStatus[] latest = {status()};
+        awaiter.await(
+                timeout,
                 () -> {
-                    seen[0] = status();
-                    return availability.missing(seen[0]);
+                    latest[0] = status();
+                    return availability.notWritable(latest[0]);
                 });
-        return seen[0];
+        return latest[0];
     }
 
     /** Waits until every group has a master and all its replicas are in sync. */
-    public void awaitInSync(Duration limit) {
+    public void awaitInSync(Duration timeout) {
         Availability availability = new Availability(plan());
-        patience.await(limit, () -> availability.notInSync(status()));
+        awaiter.await(timeout, () -> availability.notInSync(status()));
     }
 
     /**
      * Waits until all replicas of a group have the same state: offsets, timers, half messages,
-     * retry counts, topics. Nobody should change it any more.
+     * retry counts and topics. Clients should have stopped changing the state.
      *
-     * @throws ClusterException with what each has, when they still differ after the limit
+     * @throws ClusterException if the states still differ after the timeout; the message lists each
+     *     replica's digest
      */
-    public void awaitSameState(String group, Duration limit) {
-        patience.await(
-                limit,
+    public void awaitSameState(String group, Duration timeout) {
+        awaiter.await(
+                timeout,
                 () -> {
                     Map<String, String> digests = reader.stateDigests(status().replicas(group));
                     boolean isSame =
@@ -259,86 +271,87 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * SIGKILL; returns when it has ended.
+     * Sends SIGKILL to a node and waits until it has exited.
      *
-     * @throws ClusterException when it does not run
+     * @throws ClusterException if the node is not running
      */
     public void kill(String name) {
-        try (ClusterLock lock = new ClusterLock(folder)) {
+        try (ClusterLock lock = new ClusterLock(directory)) {
             running(name).kill();
-            awaitEnd(List.of(file.node(name)), KILL_LIMIT);
+            awaitExit(List.of(file.node(name)), KILL_TIMEOUT);
         }
     }
 
-    /** SIGSTOP: the process stays, and does nothing. */
+    /** Suspends a node's process with SIGSTOP. */
     public void pause(String name) {
         running(name).signal("STOP");
     }
 
-    /** SIGCONT after {@link #pause}. */
+    /** Resumes a node with SIGCONT after {@link #pause}. */
     public void resume(String name) {
         running(name).signal("CONT");
     }
 
-    /** Starts a node, which is stopped first (SIGTERM) if it runs; waits until it is ready. */
-    public void restart(String name, Duration limit) {
-        try (ClusterLock lock = new ClusterLock(folder)) {
+    /** Stops a node with SIGTERM if it is running, starts it, and waits until it is ready. */
+    public void restart(String name, Duration timeout) {
+        try (ClusterLock lock = new ClusterLock(directory)) {
             terminate(List.of(file.node(name)));
             launch(file.node(name));
-            awaitReady(List.of(file.node(name)), limit);
+            awaitReady(List.of(file.node(name)), timeout);
         }
     }
 
     /**
-     * Restarts all nodes, one after the other: none before every replica is in sync.
+     * Restarts the nodes one at a time, and waits before each restart until every replica is in
+     * sync.
      *
-     * @param limit for each step
+     * @param timeout the timeout of each step
      */
-    public void restartRolling(Duration limit) {
+    public void restartRolling(Duration timeout) {
         for (ClusterNode node : file.nodes()) {
-            awaitInSync(limit);
-            patience.say("restarting " + node.name());
-            restart(node.name(), limit);
+            awaitInSync(timeout);
+            awaiter.report("restarting " + node.name());
+            restart(node.name(), timeout);
         }
-        awaitInSync(limit);
+        awaitInSync(timeout);
     }
 
-    /** SIGKILL for all nodes; returns when they have ended. */
+    /** Sends SIGKILL to all nodes and waits until they have exited. */
     public void killAll() {
         killAll(file.nodes().stream().map(ClusterNode::name).toList());
     }
 
     /** Sends SIGKILL to several nodes at once, and waits until they have ended. */
     public void killAll(List<String> names) {
-        try (ClusterLock lock = new ClusterLock(folder)) {
+        try (ClusterLock lock = new ClusterLock(directory)) {
             List<ClusterNode> nodes = names.stream().map(file::node).toList();
             nodes.forEach(LocalCluster::kill);
-            awaitEnd(nodes, KILL_LIMIT);
+            awaitExit(nodes, KILL_TIMEOUT);
         }
     }
 
-    /** SIGTERM for a node; SIGKILL when it has not exited after 40 s. */
+    /** Stops a node with SIGTERM, and sends SIGKILL if it has not exited after 40 s. */
     public void stop(String name) {
-        try (ClusterLock lock = new ClusterLock(folder)) {
+        try (ClusterLock lock = new ClusterLock(directory)) {
             terminate(List.of(file.node(name)));
         }
     }
 
-    /** SIGTERM for all nodes, SIGKILL for those that have not ended after 40 s. */
+    /** Stops all nodes with SIGTERM, and sends SIGKILL to any that have not exited after 40 s. */
     public void stop() {
-        try (ClusterLock lock = new ClusterLock(folder)) {
+        try (ClusterLock lock = new ClusterLock(directory)) {
             terminate(file.nodes());
         }
     }
 
-    /** What all nodes say now. */
+    /** Queries the current status of all nodes. Thread-safe. */
     public ClusterStatus status() {
         return reader.read(file);
     }
 
     /**
-     * The node that leads the controller, as the first says that answers; empty: none, or nobody
-     * knows one now.
+     * Returns the controller leader according to the first node that reports one, or an empty
+     * string if no node does.
      */
     public String controllerLeader() {
         for (ClusterNode node : file.nodes()) {
@@ -358,12 +371,11 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Has a group's master give its mastership to another node; again while that does not come
-     * about.
+     * Hands a group's mastership over to a node, retrying until it succeeds or the timeout expires.
      */
-    public void handOver(String group, String node, Duration limit) {
-        patience.await(
-                limit,
+    public void handOver(String group, String node, Duration timeout) {
+        awaiter.await(
+                timeout,
                 () -> {
                     try (ApiClient api = file.node(node).api(plan())) {
                         String path = "/broker-groups/" + group + "/hand-over";
@@ -375,11 +387,14 @@ public final class LocalCluster implements AutoCloseable {
                 });
     }
 
-    /** Spreads masters over the nodes; again while that does not come about. All nodes run. */
-    public void spreadMasters(Duration limit) {
+    /**
+     * Rebalances the masters across the nodes, retrying until they are balanced or the timeout
+     * expires. All nodes must be running.
+     */
+    public void rebalanceMasters(Duration timeout) {
         ClusterNode node = file.nodes().getFirst();
-        patience.await(
-                limit,
+        awaiter.await(
+                timeout,
                 () -> {
                     try (ApiClient api = node.api(plan())) {
                         if (api.get("/balance").isEmpty()) {
@@ -393,10 +408,13 @@ public final class LocalCluster implements AutoCloseable {
                 });
     }
 
-    /** Runs the cluster repair, so that groups have {@code minZones} and write on in one zone. */
-    public void prepareForZoneLoss(Duration limit) {
-        patience.await(
-                limit,
+    /**
+     * Runs the cluster repair, so that groups have {@code minZones} set and keep accepting writes
+     * when only one zone is left.
+     */
+    public void prepareForZoneLoss(Duration timeout) {
+        awaiter.await(
+                timeout,
                 () -> {
                     try (ApiClient api = file.nodes().getFirst().api(plan())) {
                         JsonNode plan =
@@ -415,13 +433,13 @@ public final class LocalCluster implements AutoCloseable {
                 .clientTls();
     }
 
-    /** Whether a node's name server tells clients of a topic. */
-    public boolean tellsOf(String topic, String name) {
+    /** Returns whether a node's name server responds and lists a topic. */
+    public boolean nameServerListsTopic(String topic, String name) {
         try (Waystation client =
                 Waystation.connect(
                         ClientOptions.of(file.node(name).nameServer()).tls(clientTls()))) {
             return client.admin().topics().contains(topic);
-        } catch (WaystationException noAnswer) {
+        } catch (WaystationException unreachable) {
             return false;
         }
     }
@@ -442,41 +460,42 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private void launch(ClusterNode node) {
-        file = file.with(node.with(launch.start(node)));
-        file.write(folder);
+        file = file.with(node.with(launcher.start(node)));
+        file.write(directory);
     }
 
     private void terminate(List<ClusterNode> nodes) {
         for (ClusterNode node : nodes) {
             if (node.process() != null) {
                 node.process().signal("TERM");
-                // A paused one cannot end.
+                // A paused process cannot handle SIGTERM until it is resumed.
                 node.process().signal("CONT");
             }
         }
         try {
-            awaitEnd(nodes, STOP_LIMIT);
+            awaitExit(nodes, STOP_TIMEOUT);
         } catch (ClusterException hanging) {
-            patience.say(hanging.getMessage() + ": killed");
+            awaiter.report(hanging.getMessage() + ": killed");
             nodes.forEach(LocalCluster::kill);
-            awaitEnd(nodes, KILL_LIMIT);
+            awaitExit(nodes, KILL_TIMEOUT);
         }
     }
 
-    private void awaitReady(List<ClusterNode> nodes, Duration limit) {
-        patience.await(limit, () -> those(nodes, Launch::isReady, "ready"));
+    private void awaitReady(List<ClusterNode> nodes, Duration timeout) {
+        awaiter.await(timeout, () -> describePending(nodes, NodeLauncher::isReady, "ready"));
     }
 
-    private void awaitEnd(List<ClusterNode> nodes, Duration limit) {
-        patience.await(limit, () -> those(nodes, node -> !node.isRunning(), "ended"));
+    private void awaitExit(List<ClusterNode> nodes, Duration timeout) {
+        awaiter.await(timeout, () -> describePending(nodes, node -> !node.isRunning(), "ended"));
     }
 
-    private static String those(List<ClusterNode> nodes, Predicate<ClusterNode> done, String word) {
-        List<String> left = nodes.stream().filter(done.negate()).map(ClusterNode::name).toList();
-        return left.isEmpty() ? "" : "not " + word + " yet: " + String.join(", ", left);
+    private static String describePending(
+            List<ClusterNode> nodes, Predicate<ClusterNode> done, String state) {
+        List<String> pending = nodes.stream().filter(done.negate()).map(ClusterNode::name).toList();
+        return pending.isEmpty() ? "" : "not " + state + " yet: " + String.join(", ", pending);
     }
 
-    /** Lets go of it; its nodes run on. */
+    /** Releases the connections, relays and namespaces of this object. The nodes keep running. */
     @Override
     public void close() {
         reader.close();

@@ -17,12 +17,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A network namespace for each node, as if it were a machine, with this process's own as the router
- * between them. What is cut is dropped there, and no end is told. Linux; needs {@code ip}, {@code
- * unshare} and {@code nsenter}, and to be root in a namespace that holds nothing else, for it is
- * changed: {@code unshare --map-root-user --net}. Thread-safe.
+ * Gives each node its own network namespace, as if it were a separate machine, and uses this
+ * process's namespace as the router between them. A partition drops packets at the router without
+ * notifying either end.
+ *
+ * <p>Requires Linux with {@code ip}, {@code unshare} and {@code nsenter}. Because this class
+ * reconfigures the network, the process must be root in an otherwise empty namespace: {@code
+ * unshare --map-root-user --net}. Thread-safe.
  */
-public final class Namespaces implements Cables {
+public final class Namespaces implements NetworkLinks {
 
     private static final Path FORWARDING = Path.of("/proc/sys/net/ipv4/ip_forward");
     private static final String READY = "ready";
@@ -31,8 +34,10 @@ public final class Namespaces implements Cables {
     private final List<String> drops = new ArrayList<>();
 
     /**
-     * @param number from 1, names its network
-     * @param holder keeps its namespace; ends with this process
+     * The network namespace of one node.
+     *
+     * @param number identifies the node's subnet, starting at 1
+     * @param holder the process that keeps the namespace alive; it exits with this process
      */
     private record Machine(int number, Process holder) {
 
@@ -50,15 +55,18 @@ public final class Namespaces implements Cables {
     }
 
     /**
-     * @throws ClusterException when this process is not alone in its namespace, or may not make any
+     * Creates and connects a namespace for each node.
+     *
+     * @throws ClusterException if this process has no network namespace of its own, or may not
+     *     create namespaces
      */
     public Namespaces(Collection<String> nodes) {
-        requireOwn();
+        requireOwnNamespace();
         try {
             ip("link set lo up");
             Files.writeString(FORWARDING, "1");
             for (String node : nodes) {
-                Machine machine = new Machine(machines.size() + 1, hold());
+                Machine machine = new Machine(machines.size() + 1, startHolder());
                 machines.put(node, machine);
                 connect(machine);
             }
@@ -68,15 +76,15 @@ public final class Namespaces implements Cables {
         }
     }
 
-    private static void requireOwn() {
+    private static void requireOwnNamespace() {
         try {
             if (!NetworkInterface.networkInterfaces().allMatch(Namespaces::isLoopback)) {
                 throw new ClusterException(
                         "The drill changes the network and requires its own namespace: unshare"
                                 + " --map-root-user --net waystation drill ...");
             }
-        } catch (SocketException noneAtAll) {
-            // A new namespace: its only interface is down.
+        } catch (SocketException noInterfaces) {
+            // No interface was found, as in a new namespace whose only interface is down.
         }
     }
 
@@ -88,8 +96,8 @@ public final class Namespaces implements Cables {
         }
     }
 
-    private static Process hold() throws IOException {
-        // The shell waits for the end of its input: it ends when this process does, however.
+    private static Process startHolder() throws IOException {
+        // The holder reads its input until EOF, so it exits however this process ends.
         Process holder =
                 new ProcessBuilder("unshare", "--net", "sh", "-c", "echo " + READY + "; exec cat")
                         .redirectErrorStream(true)
@@ -103,26 +111,26 @@ public final class Namespaces implements Cables {
     }
 
     private static void connect(Machine machine) throws IOException {
-        String cable = "cable" + machine.number();
-        ip("link add " + cable + " type veth peer name eth0 netns " + machine.holder().pid());
-        ip("address add " + machine.router() + "/24 dev " + cable);
-        ip("link set " + cable + " up");
-        for (String there :
+        String device = "cable" + machine.number();
+        ip("link add " + device + " type veth peer name eth0 netns " + machine.holder().pid());
+        ip("address add " + machine.router() + "/24 dev " + device);
+        ip("link set " + device + " up");
+        for (String arguments :
                 List.of(
                         "link set lo up",
                         "address add " + machine.address() + "/24 dev eth0",
                         "link set eth0 up",
                         "route add default via " + machine.router())) {
-            ip(machine.entrance(), there);
+            ip(machine.entrance(), arguments);
         }
     }
 
-    /** The address of a node's machine. */
+    /** Returns the IP address of a node in its namespace. */
     public String host(String node) {
         return machine(node).address();
     }
 
-    /** What a command begins with so that it runs on a node's machine. */
+    /** Returns the command prefix that runs a command in a node's namespace. */
     public List<String> entrance(String node) {
         return machine(node).entrance();
     }
@@ -136,11 +144,12 @@ public final class Namespaces implements Cables {
     }
 
     @Override
-    public synchronized void cut(String node, Collection<String> others, Set<Direction> ways) {
+    public synchronized void cut(
+            String node, Collection<String> others, Set<Direction> directions) {
         for (String other : others) {
-            for (Direction way : ways) {
-                boolean isSent = way == Direction.FORWARD;
-                drop(host(isSent ? node : other), host(isSent ? other : node));
+            for (Direction direction : directions) {
+                boolean isOutgoing = direction == Direction.FORWARD;
+                drop(host(isOutgoing ? node : other), host(isOutgoing ? other : node));
             }
         }
     }
@@ -169,15 +178,15 @@ public final class Namespaces implements Cables {
         ip(List.of(), arguments);
     }
 
-    private static void ip(List<String> entrance, String arguments) throws IOException {
-        List<String> command = new ArrayList<>(entrance);
+    private static void ip(List<String> commandPrefix, String arguments) throws IOException {
+        List<String> command = new ArrayList<>(commandPrefix);
         command.add("ip");
         command.addAll(List.of(arguments.split(" ", -1)));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             if (process.waitFor() != 0) {
-                throw new IOException("ip " + arguments + ": " + said.strip());
+                throw new IOException("ip " + arguments + ": " + output.strip());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -24,7 +24,9 @@ public final class NodeDisk {
     private final Path snapshot;
 
     /**
-     * @param home the home of a node of a {@link LocalCluster}
+     * Creates a handle for a node's data directory.
+     *
+     * @param home the home directory of a node of a {@link LocalCluster}
      */
     public NodeDisk(Path home) {
         data = home.resolve("data");

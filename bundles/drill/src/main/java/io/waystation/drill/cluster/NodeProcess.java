@@ -7,15 +7,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A process that is known again: ids are used anew, start times are not.
+ * Identifies a process by its id and start time, because process ids are reused.
  *
- * @param pid process id
- * @param startTicks when it started, in clock ticks since the machine did
+ * @param pid the process id
+ * @param startTicks the start time, in clock ticks since boot
  */
 record NodeProcess(long pid, long startTicks) {
 
     /**
-     * Fields of {@code /proc/PID/stat} counted from the state, which is the first after the name.
+     * The index of the start time in {@code /proc/PID/stat}, counted from the state field, which
+     * follows the process name.
      */
     private static final int START_FIELD = 19;
 
@@ -37,8 +38,8 @@ record NodeProcess(long pid, long startTicks) {
 
     static ProcessState state(List<String> stat) {
         return switch (stat.getFirst()) {
-            // Ended, and nobody has asked for its exit code yet. Its ports and locks are free when
-            // its last thread has ended: one that waits for the disk is not killed before.
+            // A zombie holds its ports and locks until its last thread has exited, and a thread
+            // that is blocked on disk I/O cannot be killed until the I/O completes.
             case "Z", "X" ->
                     Integer.parseInt(stat.get(THREADS_FIELD)) > 1
                             ? ProcessState.RUNNING
@@ -48,7 +49,7 @@ record NodeProcess(long pid, long startTicks) {
         };
     }
 
-    /** SIGKILL; nothing where it has ended. */
+    /** Sends SIGKILL, unless the process has already exited. */
     void kill() {
         if (state() != ProcessState.ENDED) {
             ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
@@ -56,9 +57,9 @@ record NodeProcess(long pid, long startTicks) {
     }
 
     /**
-     * Sends a signal; nothing where it has ended.
+     * Sends a signal, unless the process has already exited.
      *
-     * @param signal its name, such as STOP
+     * @param signal the signal's name, such as {@code STOP}
      */
     void signal(String signal) {
         if (state() == ProcessState.ENDED) {
@@ -81,14 +82,17 @@ record NodeProcess(long pid, long startTicks) {
         }
     }
 
-    /** The fields from the state on; empty when there is no such process. */
+    /**
+     * Returns the fields of {@code /proc/PID/stat} starting with the state, or an empty list if the
+     * process does not exist.
+     */
     private static List<String> stat(long pid) {
         try {
             String line = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-            // The name before it can hold anything.
+            // Skip the process name, which can contain spaces and parentheses.
             return List.of(line.substring(line.lastIndexOf(')') + 2).split(" ", -1));
         } catch (IOException e) {
-            // No such process, or it ended while it was read.
+            // The process does not exist, or exited while the file was being read.
             return List.of();
         }
     }

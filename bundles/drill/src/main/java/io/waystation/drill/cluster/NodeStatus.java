@@ -3,11 +3,11 @@ package io.waystation.drill.cluster;
 import java.util.List;
 
 /**
- * A node and its replicas.
+ * The status of a node and its replicas.
  *
  * @param state {@code running}, {@code paused} or {@code ended}
- * @param pid of its process, the last one where it has ended; 0: never started
- * @param nameserver address of its name server
+ * @param pid the id of the node's current or last process; 0 if it has never been started
+ * @param nameserver the address of the node's name server
  */
 public record NodeStatus(
         String node, String state, long pid, String nameserver, List<ReplicaStatus> replicas) {

@@ -1,6 +1,6 @@
 package io.waystation.drill.cluster;
 
-/** What the operating system says about a process. */
+/** The state of a process according to the operating system. */
 enum ProcessState {
     RUNNING,
     /** Stopped by SIGSTOP. */

@@ -12,28 +12,35 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The connections between the nodes of a local cluster, each through a relay in this process, so
- * that they can be cut. Clients and name servers reach a node all the same. Thread-safe.
+ * Routes each connection between the nodes of a local cluster through a TCP relay in this process,
+ * so that it can be partitioned. Client and name server traffic bypasses the relays. Thread-safe.
  */
-final class Relays implements Cables {
+final class Relays implements NetworkLinks {
 
     private static final String SETTING = "cluster.nodes = ";
 
     private final Map<Pair, TcpRelay> relays = new HashMap<>();
 
-    /** The node with the smaller name calls the other. */
-    private record Pair(String caller, String called) {}
+    /**
+     * The two ends of a connection. The node with the lexicographically smaller name initiates it.
+     */
+    private record Pair(String initiator, String acceptor) {}
 
-    /** Has each node, which does not run yet, call the others through relays. */
+    /**
+     * Rewrites each node's settings so that it connects to its peers through relays. The nodes must
+     * not be running yet.
+     */
     Relays(List<ClusterNode> nodes) {
         try {
-            for (ClusterNode caller : nodes) {
+            for (ClusterNode initiator : nodes) {
                 StringBuilder addresses = new StringBuilder();
-                for (ClusterNode called : nodes) {
-                    addresses.append(addresses.isEmpty() ? "" : ",").append(called.name());
-                    addresses.append("@127.0.0.1:").append(port(caller, called));
+                for (ClusterNode acceptor : nodes) {
+                    addresses.append(addresses.isEmpty() ? "" : ",").append(acceptor.name());
+                    addresses.append("@127.0.0.1:").append(port(initiator, acceptor));
                 }
-                replace(caller.home().resolve("etc/waystation.properties"), addresses.toString());
+                replace(
+                        initiator.home().resolve("etc/waystation.properties"),
+                        addresses.toString());
             }
         } catch (IOException e) {
             close();
@@ -41,12 +48,12 @@ final class Relays implements Cables {
         }
     }
 
-    private int port(ClusterNode caller, ClusterNode called) throws IOException {
-        if (caller.name().compareTo(called.name()) >= 0) {
-            return called.transportPort();
+    private int port(ClusterNode initiator, ClusterNode acceptor) throws IOException {
+        if (initiator.name().compareTo(acceptor.name()) >= 0) {
+            return acceptor.transportPort();
         }
-        TcpRelay relay = new TcpRelay(called.transportPort());
-        relays.put(new Pair(caller.name(), called.name()), relay);
+        TcpRelay relay = new TcpRelay(acceptor.transportPort());
+        relays.put(new Pair(initiator.name(), acceptor.name()), relay);
         return relay.port();
     }
 
@@ -59,14 +66,14 @@ final class Relays implements Cables {
     }
 
     @Override
-    public void cut(String node, Collection<String> others, Set<Direction> ways) {
+    public void cut(String node, Collection<String> others, Set<Direction> directions) {
         relays.forEach(
                 (pair, relay) -> {
-                    if (pair.caller().equals(node) && others.contains(pair.called())) {
-                        ways.forEach(relay::hold);
-                    } else if (pair.called().equals(node) && others.contains(pair.caller())) {
-                        // A relay's forward is the caller's.
-                        ways.forEach(way -> relay.hold(way.other()));
+                    if (pair.initiator().equals(node) && others.contains(pair.acceptor())) {
+                        directions.forEach(relay::hold);
+                    } else if (pair.acceptor().equals(node) && others.contains(pair.initiator())) {
+                        // The relay's directions are relative to the initiator, so reverse them.
+                        directions.forEach(direction -> relay.hold(direction.opposite()));
                     }
                 });
     }

@@ -3,13 +3,14 @@ package io.waystation.drill.cluster;
 import java.util.List;
 
 /**
- * What a replica says of itself.
+ * The status that a replica reports.
  *
- * @param broker its address for clients
- * @param role {@code master}, {@code slave}, {@code learner}; {@code down} when it does not answer
- * @param term of its mastership, or of its master's, as it knows it; 0: unknown
- * @param inSync nodes of the in-sync set, as it knows it
- * @param committed position up to which it knows the log to be committed
+ * @param broker the replica's address for clients
+ * @param role {@code master}, {@code slave} or {@code learner}; {@code down} if the replica does
+ *     not respond
+ * @param term the current master's term as seen by this replica; 0 if unknown
+ * @param inSync the nodes of the in-sync set as seen by this replica
+ * @param committed the commit position as seen by this replica
  */
 public record ReplicaStatus(
         String group,

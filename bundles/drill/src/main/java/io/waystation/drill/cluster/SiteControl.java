@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Operates the two sites of a local cluster that has a witness, and cuts the lines between them.
- * Not thread-safe.
+ * Operates the two sites of a local cluster that has a witness, and partitions the network between
+ * them. Not thread-safe.
  */
 public final class SiteControl implements AutoCloseable {
     private final ClusterFile cluster;
@@ -53,22 +53,25 @@ public final class SiteControl implements AutoCloseable {
         }
     }
 
-    /** Cuts the line between the sites. */
+    /** Partitions the two sites from each other. */
     public void cutLink() {
-        relays.cut("a", "b");
+        relays.partition("a", "b");
     }
 
-    /** Cuts the line between a site and the witness. */
+    /** Partitions a site from the witness. */
     public void cutWitness(String site) {
-        relays.cut(site, SiteLayout.WITNESS_NODE);
+        relays.partition(site, SiteLayout.WITNESS_NODE);
     }
 
-    /** Restores all lines. */
+    /** Removes all partitions. */
     public void heal() {
         relays.heal();
     }
 
-    /** Visits the quarantined messages of a site's nodes, each with its entry of the listing. */
+    /**
+     * Passes each quarantined message on a site's nodes to the visitor, together with its
+     * quarantine entry.
+     */
     public void visitQuarantine(String site, BiConsumer<JsonNode, JsonNode> visitor) {
         for (String node : nodes(site)) {
             try (ApiClient api = cluster.node(node).api(cluster.plan())) {
@@ -104,12 +107,15 @@ public final class SiteControl implements AutoCloseable {
         return sizes;
     }
 
-    /** Returns whether an entry of the listing is a log tail rather than a retained store. */
+    /** Returns whether a quarantine entry is a truncated log tail rather than a retained store. */
     public static boolean isTail(JsonNode entry) {
         return entry.path("cause").asText("truncated").equals("truncated");
     }
 
-    /** Every node lists the entries of all nodes; one of an earlier release only its own. */
+    /**
+     * Returns a node's own quarantine entries. The API lists the entries of all nodes, except in
+     * earlier releases, which list only local ones.
+     */
     private static List<JsonNode> quarantineOf(ApiClient api, String node) {
         List<JsonNode> own = new ArrayList<>();
         api.get("/quarantine").forEach(own::add);

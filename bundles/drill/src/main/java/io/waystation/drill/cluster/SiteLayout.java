@@ -4,11 +4,11 @@ import java.util.List;
 
 /** The sites of a local cluster. A node's name starts with the letter of its site. */
 public enum SiteLayout {
-    /** Nodes n1, n2, and so on. */
+    /** One site, with nodes n1, n2, and so on. */
     ONE,
-    /** Linked sites with nodes a1… and b1…; a starts as the primary. */
+    /** Two sites with a DR link and nodes a1, a2, … and b1, b2, …. Site a starts as the primary. */
     TWO,
-    /** The same with the witness w. */
+    /** Two sites with a DR link, and the witness node w. */
     TWO_AND_WITNESS;
 
     static final String WITNESS_NODE = "w";

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Carries the DR link between two local sites and their witness, with the delay of a long-distance
- * line. Not thread-safe.
+ * Relays the traffic between two local sites and their witness, adding the latency of a wide-area
+ * network. Not thread-safe.
  */
 final class SiteRelays implements AutoCloseable {
     private static final Duration LATENCY = Duration.ofMillis(50);
@@ -20,19 +20,19 @@ final class SiteRelays implements AutoCloseable {
 
     private record Route(String fromSite, String toSite, int port) {}
 
-    /** Redirects the nodes' settings; call it before their first start. */
+    /** Rewrites the nodes' settings to use the relays. The nodes must not have been started yet. */
     SiteRelays(ClusterFile cluster) {
         try {
-            for (ClusterNode caller : cluster.nodes()) {
-                Path file = caller.home().resolve("etc/waystation.properties");
+            for (ClusterNode initiator : cluster.nodes()) {
+                Path file = initiator.home().resolve("etc/waystation.properties");
                 String settings = Files.readString(file);
-                for (ClusterNode called : cluster.nodes()) {
-                    if (!caller.isWitness() && !caller.site().equals(called.site())) {
+                for (ClusterNode acceptor : cluster.nodes()) {
+                    if (!initiator.isWitness() && !initiator.site().equals(acceptor.site())) {
                         Route route =
                                 new Route(
-                                        caller.site(),
-                                        called.site(),
-                                        new LinkedSettings(cluster).port(called));
+                                        initiator.site(),
+                                        acceptor.site(),
+                                        new LinkedSettings(cluster).port(acceptor));
                         settings =
                                 settings.replaceAll(
                                         ":" + route.port + "\\b", ":" + relay(route).port());
@@ -55,8 +55,8 @@ final class SiteRelays implements AutoCloseable {
         return relay;
     }
 
-    /** Holds all traffic between two sites. */
-    void cut(String first, String second) {
+    /** Blocks all traffic between two sites. */
+    void partition(String first, String second) {
         relays.forEach(
                 (route, relay) -> {
                     if (Set.of(route.fromSite, route.toSite).equals(Set.of(first, second))) {

@@ -21,11 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Asks all replicas at once how they are. Any thread. */
+/** Queries the status of all replicas in parallel. Thread-safe. */
 final class StatusReader implements AutoCloseable {
 
-    /** A paused node does not answer: nobody should wait long for it. */
-    private static final int ANSWER_MS_MAX = 1_000;
+    /** The connect and request timeout. It is short because a paused node never responds. */
+    private static final int TIMEOUT_MS = 1_000;
 
     private final Path keys;
     private volatile Optional<Credentials> credentials;
@@ -33,7 +33,9 @@ final class StatusReader implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     /**
-     * @param keys file with the keys of a client user who may administer; it can be absent
+     * Creates a reader.
+     *
+     * @param keys a file with the credentials of a client user with admin rights; it need not exist
      */
     StatusReader(String nameServers, Path keys, TlsOptions tls) {
         this.keys = keys;
@@ -43,11 +45,14 @@ final class StatusReader implements AutoCloseable {
                         ClientOptions.of(nameServers)
                                 .tls(tls)
                                 .credentials(this::credentials)
-                                .connectTimeoutMs(ANSWER_MS_MAX)
-                                .callTimeoutMs(ANSWER_MS_MAX));
+                                .connectTimeoutMs(TIMEOUT_MS)
+                                .callTimeoutMs(TIMEOUT_MS));
     }
 
-    /** A restored node creates the file at its first start, with access control already on. */
+    /**
+     * Returns the credentials, rereading the file while there are none. A restored node creates the
+     * file at its first start, with access control already enabled.
+     */
     private Optional<Credentials> credentials() {
         if (credentials.isEmpty()) {
             credentials = read(keys);
@@ -65,27 +70,30 @@ final class StatusReader implements AutoCloseable {
 
     ClusterStatus read(ClusterFile cluster) {
 
-        List<CompletableFuture<ReplicaStatus>> asked = new ArrayList<>();
+        List<CompletableFuture<ReplicaStatus>> queries = new ArrayList<>();
         for (ClusterNode node : cluster.nodes()) {
             List<ClusterPlan.Group> groups = cluster.plan().placement(node.site());
             for (int i = 0; i < groups.size(); i++) {
                 if (groups.get(i).nodes().contains(node.name())) {
-                    asked.add(ask(node, groups.get(i).name(), brokerAddress(cluster, node, i)));
+                    queries.add(query(node, groups.get(i).name(), brokerAddress(cluster, node, i)));
                 }
             }
         }
-        List<ReplicaStatus> replicas = asked.stream().map(CompletableFuture::join).toList();
+        List<ReplicaStatus> replicas = queries.stream().map(CompletableFuture::join).toList();
         return new ClusterStatus(
                 cluster.nodes().stream().map(node -> status(node, replicas)).toList());
     }
 
-    /** By node; without a digest where a replica does not answer, or still changes. */
+    /**
+     * Returns the state digest of each replica, by node. The digest is empty if the replica does
+     * not respond or its state is still changing.
+     */
     Map<String, String> stateDigests(List<ReplicaStatus> replicas) {
         Map<String, String> digests = new TreeMap<>();
         for (ReplicaStatus replica : replicas) {
             try {
                 digests.put(replica.node(), client.admin().stateDigest(replica.broker()));
-            } catch (WaystationException noAnswer) {
+            } catch (WaystationException unavailable) {
                 digests.put(replica.node(), "");
             }
         }
@@ -93,7 +101,7 @@ final class StatusReader implements AutoCloseable {
     }
 
     private static String brokerAddress(ClusterFile cluster, ClusterNode node, int group) {
-        // A node that is alone has one group.
+        // A standalone node hosts only one group.
         return node.broker(cluster.plan().strategy().equals(ClusterPlan.SINGLE) ? 0 : group);
     }
 
@@ -107,7 +115,7 @@ final class StatusReader implements AutoCloseable {
                 all.stream().filter(replica -> replica.node().equals(node.name())).toList());
     }
 
-    private CompletableFuture<ReplicaStatus> ask(ClusterNode node, String group, String broker) {
+    private CompletableFuture<ReplicaStatus> query(ClusterNode node, String group, String broker) {
         if (node.state() != ProcessState.RUNNING) {
             return CompletableFuture.completedFuture(
                     ReplicaStatus.down(group, node.name(), broker));

@@ -14,26 +14,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A cable between those that call its port and one other port of this machine, which can be pulled.
- * Like a network that loses packets it keeps TCP's promise: what is {@linkplain #hold held} comes
- * later or, when a connection was given up at an end, never; the end of a connection is held, too.
- * Thread-safe; a virtual thread for each direction of a connection.
+ * A TCP proxy to a local port that can simulate network faults. Like a network that drops packets,
+ * it preserves TCP's guarantees: {@linkplain #hold held} data arrives later, or never if either end
+ * closes the connection first. The end of the stream is held as well.
+ *
+ * <p>Thread-safe. Each direction of a connection has a virtual thread.
  */
 public final class TcpRelay implements AutoCloseable {
 
-    /** A way through the relay. */
+    /** A direction of traffic through the relay. */
     public enum Direction {
-        /** From those that call the relay. */
+        /** From the connecting client to the target. */
         FORWARD,
-        /** To them. */
+        /** From the target to the connecting client. */
         BACKWARD;
 
-        Direction other() {
+        Direction opposite() {
             return this == FORWARD ? BACKWARD : FORWARD;
         }
     }
 
-    private final ServerSocket port;
+    private final ServerSocket listener;
     private final InetSocketAddress target;
     private final Duration latency;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
@@ -43,7 +44,9 @@ public final class TcpRelay implements AutoCloseable {
     private long delayMs;
 
     /**
-     * @param target what the port stands for; a port on loopback
+     * Creates a relay without latency.
+     *
+     * @param target the loopback port to which connections are forwarded
      */
     public TcpRelay(int target) throws IOException {
         this(target, Duration.ZERO);
@@ -56,32 +59,41 @@ public final class TcpRelay implements AutoCloseable {
     public TcpRelay(int target, Duration latency) throws IOException {
         this.latency = latency;
         this.target = new InetSocketAddress(InetAddress.getLoopbackAddress(), target);
-        port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().name("relay").start(this::accept);
     }
 
-    /** The one to call. */
+    /** Returns the port on which the relay listens. */
     public int port() {
-        return port.getLocalPort();
+        return listener.getLocalPort();
     }
 
-    /** From now on nothing gets through this way: a cut cable, or with both ways a frozen peer. */
+    /**
+     * Holds back all traffic in one direction. Holding both directions simulates a partition or a
+     * frozen peer.
+     */
     public synchronized void hold(Direction direction) {
         held.add(direction);
     }
 
-    /** All that is held and all that follows gets through. */
+    /** Delivers all held traffic and resumes forwarding in both directions. */
     public synchronized void pass() {
         held.clear();
         notifyAll();
     }
 
-    /** Each chunk of up to 64 KiB takes as long, and no other is under way meanwhile. */
+    /**
+     * Delays each chunk of up to 64 KiB by the given time. Chunks are delayed one after another,
+     * which also limits throughput.
+     */
     public synchronized void delay(long ms) {
         delayMs = ms;
     }
 
-    /** Ends all connections that there are, as when a process is killed; not those made again. */
+    /**
+     * Closes all current connections, as if the peer had been killed. New connections are still
+     * accepted.
+     */
     public void reset() {
         List.copyOf(sockets).forEach(this::close);
     }
@@ -89,37 +101,40 @@ public final class TcpRelay implements AutoCloseable {
     private void accept() {
         try {
             while (true) {
-                Socket caller = port.accept();
-                sockets.add(caller);
-                Thread.ofVirtual().name("relay").start(() -> connect(caller));
+                Socket client = listener.accept();
+                sockets.add(client);
+                Thread.ofVirtual().name("relay").start(() -> connect(client));
             }
         } catch (IOException e) {
-            // The relay was closed; perhaps after it had accepted once more.
+            // The relay was closed. Reset again, in case a connection was accepted while it was
+            // closing.
             reset();
         }
     }
 
-    private void connect(Socket caller) {
-        Socket called = new Socket();
-        sockets.add(called);
+    private void connect(Socket client) {
+        Socket upstream = new Socket();
+        sockets.add(upstream);
         try {
-            awaitPassage(Direction.FORWARD);
-            called.connect(target);
-            Thread.ofVirtual().name("relay").start(() -> pump(called, caller, Direction.BACKWARD));
+            awaitForwarding(Direction.FORWARD);
+            upstream.connect(target);
+            Thread.ofVirtual()
+                    .name("relay")
+                    .start(() -> pump(upstream, client, Direction.BACKWARD));
         } catch (IOException e) {
-            close(called);
+            close(upstream);
         }
-        pump(caller, called, Direction.FORWARD);
+        pump(client, upstream, Direction.FORWARD);
     }
 
     private void pump(Socket from, Socket to, Direction direction) {
         try (DelayLine line = new DelayLine(from.getInputStream(), latency)) {
             from.setTcpNoDelay(true);
             for (byte[] chunk = line.next(); chunk.length > 0; chunk = line.next()) {
-                awaitPassage(direction);
+                awaitForwarding(direction);
                 to.getOutputStream().write(chunk);
             }
-            awaitPassage(direction);
+            awaitForwarding(direction);
             to.shutdownOutput();
         } catch (IOException e) {
             close(from);
@@ -127,7 +142,7 @@ public final class TcpRelay implements AutoCloseable {
         }
     }
 
-    private synchronized void awaitPassage(Direction direction) throws IOException {
+    private synchronized void awaitForwarding(Direction direction) throws IOException {
         try {
             long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs);
             for (long leftNs = untilNs - System.nanoTime();
@@ -154,7 +169,7 @@ public final class TcpRelay implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        port.close();
+        listener.close();
         reset();
         pass();
     }

@@ -1,11 +1,11 @@
 /**
- * A cluster of real node processes on one machine, for trying and for drills: {@link
- * io.waystation.drill.cluster.LocalCluster} makes, stops, kills and freezes it, {@link
- * io.waystation.drill.cluster.ClusterStatus} is what its brokers say.
+ * A cluster of real node processes on one machine, for evaluation and for drills. {@link
+ * io.waystation.drill.cluster.LocalCluster} creates, stops, kills and pauses nodes, and {@link
+ * io.waystation.drill.cluster.ClusterStatus} holds the status that their brokers report.
  *
- * <p>Everything lies in one folder: a home for each node, and {@code cluster.json} with the ports
- * and processes, which is replaced in one step. Linux only: processes are told apart by {@code
- * /proc}.
+ * <p>One directory contains a home for each node and {@code cluster.json}, which lists the ports
+ * and processes and is replaced atomically. Linux is required, because processes are identified
+ * through {@code /proc}.
  */
 @NullMarked
 package io.waystation.drill.cluster;

@@ -14,21 +14,22 @@ class AvailabilityTest {
             new Availability(new ClusterPlan(3, 1, "sync", Map.of()));
 
     @Test
-    void aGroupNeedsAMasterWithEnoughInSync() {
+    void requiresMasterWithEnoughInSyncReplicas() {
         assertEquals(
                 "no writable master: g1",
-                availability.missing(status(replica("n1", "slave", 3), replica("n2", "down", 0))));
+                availability.notWritable(
+                        status(replica("n1", "slave", 3), replica("n2", "down", 0))));
         assertEquals(
                 "no writable master: g1",
-                availability.missing(status(replica("n1", "master", 3, "n1"))));
-        assertEquals("", availability.missing(status(replica("n1", "master", 3, "n1", "n2"))));
+                availability.notWritable(status(replica("n1", "master", 3, "n1"))));
+        assertEquals("", availability.notWritable(status(replica("n1", "master", 3, "n1", "n2"))));
     }
 
     @Test
-    void whoHasNotHeardOfItsEndIsNoMaster() {
+    void ignoresDeposedMaster() {
         assertEquals(
                 "no writable master: g1",
-                availability.missing(
+                availability.notWritable(
                         status(
                                 replica("n1", "master", 3, "n1", "n2", "n3"),
                                 replica("n2", "master", 4, "n2"))));

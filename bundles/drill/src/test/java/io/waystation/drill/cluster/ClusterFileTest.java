@@ -15,37 +15,40 @@ import java.util.Map;
 
 class ClusterFileTest {
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir private Path directory = Path.of("");
 
     @Test
-    void isReadAsItWasWritten() {
+    void survivesRoundTrip() {
         ClusterFile written =
                 cluster(new ClusterPlan(3, 2, "sync", Map.of("store.flush", "async")));
         ClusterFile withProcess =
                 written.with(written.node("n2").with(new NodeProcess(4711, 1234567890123L)));
-        withProcess.write(folder);
-        assertEquals(withProcess, ClusterFile.read(folder));
+        withProcess.write(directory);
+        assertEquals(withProcess, ClusterFile.read(directory));
     }
 
     @Test
-    void isReplacedAsAWhole() throws Exception {
-        cluster(new ClusterPlan(1, 1, "single", Map.of())).write(folder);
+    void isReplacedAtomically() throws Exception {
+        cluster(new ClusterPlan(1, 1, "single", Map.of())).write(directory);
         ClusterFile next = cluster(new ClusterPlan(3, 3, "async", Map.of()));
-        next.write(folder);
-        assertEquals(next, ClusterFile.read(folder));
-        assertTrue(Files.notExists(folder.resolve("cluster.json.new")));
+        next.write(directory);
+        assertEquals(next, ClusterFile.read(directory));
+        assertTrue(Files.notExists(directory.resolve("cluster.json.new")));
     }
 
     @Test
-    void saysWhatIsWrongWithIt() throws Exception {
+    void reportsMissingFileInvalidFileAndUnknownNode() throws Exception {
         ClusterException none =
-                assertThrows(ClusterException.class, () -> ClusterFile.read(folder));
+                assertThrows(ClusterException.class, () -> ClusterFile.read(directory));
         assertTrue(
                 String.valueOf(none.getMessage()).contains("cluster.json is missing"),
                 none.getMessage());
-        Files.writeString(ClusterFile.in(folder), "{\"nodes\": []");
-        ClusterException cut = assertThrows(ClusterException.class, () -> ClusterFile.read(folder));
-        assertTrue(String.valueOf(cut.getMessage()).contains("cannot be read"), cut.getMessage());
+        Files.writeString(ClusterFile.in(directory), "{\"nodes\": []");
+        ClusterException truncated =
+                assertThrows(ClusterException.class, () -> ClusterFile.read(directory));
+        assertTrue(
+                String.valueOf(truncated.getMessage()).contains("cannot be read"),
+                truncated.getMessage());
         assertThrows(
                 ClusterException.class,
                 () -> cluster(new ClusterPlan(3, 3, "sync", Map.of())).node("n4"));
@@ -80,18 +83,18 @@ class ClusterFileTest {
     @Test
     void aClusterOfTheFirstReleaseKeepsItsPorts() throws Exception {
         Files.writeString(
-                ClusterFile.in(folder),
+                ClusterFile.in(directory),
                 """
                 {"strategy": "sync", "groups": 2, "secret": "s", "settings": {},
                  "nodes": [{"node": "n1", "host": "127.0.0.1", "firstPort": 2000},
                            {"node": "n2", "host": "127.0.0.1", "firstPort": 2006}]}
                 """);
-        ClusterFile.read(folder).write(folder);
-        assertEquals("127.0.0.1:2011", ClusterFile.read(folder).node("n2").broker(1));
+        ClusterFile.read(directory).write(directory);
+        assertEquals("127.0.0.1:2011", ClusterFile.read(directory).node("n2").broker(1));
     }
 
     @Test
-    void nodesStandInSeveralZonesInTurn() {
+    void assignsZonesRoundRobin() {
         ClusterFile cluster =
                 cluster(new ClusterPlan(3, 1, "sync", Map.of("node.zone", "east,west")));
         for (String expected : List.of("n1 east", "n2 west", "n3 east")) {
@@ -102,7 +105,7 @@ class ClusterFileTest {
     }
 
     @Test
-    void groupsGoAroundTheNodes() {
+    void placesGroupsRoundRobin() {
         List<ClusterPlan.Group> groups = new ClusterPlan(2, 3, "sync", Map.of()).placement();
         assertEquals(List.of("n1", "n2"), groups.get(0).nodes());
         assertEquals(List.of("n2", "n1"), groups.get(1).nodes());
@@ -118,7 +121,7 @@ class ClusterFileTest {
                                 name ->
                                         new ClusterNode(
                                                 name,
-                                                folder.resolve(name),
+                                                directory.resolve(name),
                                                 ClusterNode.LOOPBACK,
                                                 900 + 100 * Integer.parseInt(name.substring(1))))
                         .toList();

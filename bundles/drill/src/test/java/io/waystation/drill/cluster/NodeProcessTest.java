@@ -21,12 +21,12 @@ class NodeProcessTest {
     }
 
     @AfterEach
-    void end() {
+    void killProcess() {
         sleeping.destroyForcibly();
     }
 
     @Test
-    void isFrozenGoesOnAndIsKilled() {
+    void tracksPauseResumeAndKill() {
         NodeProcess process = NodeProcess.of(sleeping);
         assertEquals(ProcessState.RUNNING, process.state());
         process.signal("STOP");
@@ -39,9 +39,9 @@ class NodeProcessTest {
         process.signal("CONT");
     }
 
-    /** Process ids are used anew: a stranger's process must not be killed. */
+    /** Process ids are reused, so an unrelated process with the same id must not be signalled. */
     @Test
-    void anotherProcessWithItsIdIsLeftAlone() {
+    void doesNotSignalProcessWithReusedId() {
         NodeProcess process = NodeProcess.of(sleeping);
         NodeProcess before = new NodeProcess(process.pid(), process.startTicks() - 1);
         assertEquals(ProcessState.ENDED, before.state());
@@ -50,9 +50,9 @@ class NodeProcessTest {
         assertEquals(ProcessState.RUNNING, process.state());
     }
 
-    /** A killed one keeps its ports while a thread of it still waits for the disk. */
+    /** A killed process keeps its ports while one of its threads is blocked on disk I/O. */
     @Test
-    void hasEndedWithItsLastThread() {
+    void endsOnlyWhenLastThreadExits() {
         String stat = "Z 1 7 7 0 -1 4228364 0 0 0 0 0 0 0 0 20 0 %d 0 4711";
         assertEquals(ProcessState.RUNNING, NodeProcess.state(fields(stat.formatted(2))));
         assertEquals(ProcessState.ENDED, NodeProcess.state(fields(stat.formatted(1))));
@@ -63,7 +63,7 @@ class NodeProcessTest {
     }
 
     private static void await(NodeProcess process, ProcessState expected) {
-        new Patience(line -> {})
+        new Awaiter(line -> {})
                 .await(
                         Duration.ofMinutes(3),
                         () -> process.state() == expected ? "" : "not " + expected);

@@ -3,11 +3,11 @@ package io.waystation.drill;
 import java.util.stream.IntStream;
 
 /** Keeps every core of the machine busy until it is closed. */
-final class BusyCores implements AutoCloseable {
+final class CpuLoad implements AutoCloseable {
 
-    private volatile boolean ended;
+    private volatile boolean closed;
 
-    BusyCores() {
+    CpuLoad() {
         IntStream.range(0, Runtime.getRuntime().availableProcessors())
                 .forEach(
                         core ->
@@ -18,13 +18,13 @@ final class BusyCores implements AutoCloseable {
     }
 
     private void spin() {
-        while (!ended) {
+        while (!closed) {
             Thread.onSpinWait();
         }
     }
 
     @Override
     public void close() {
-        ended = true;
+        closed = true;
     }
 }

@@ -26,12 +26,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Producers and a consumer that write down all they do: some send one message after the other, in
- * the order of a key, one sends many at a time. Their rate is bounded, also behind a stop.
+ * The drill's workload: producers and a consumer that record every operation in the history. The
+ * ordered producers send one message at a time with an ordering key, and the pipelined producer
+ * keeps many in flight. The send rate is limited, even after an outage.
  */
-final class Load implements AutoCloseable {
+final class Workload implements AutoCloseable {
 
-    /** Names of the kinds of clients, as the report tells them. */
+    /** The client type of the ordered producers, as shown in the report. */
     static final String ORDERED = "ordered";
 
     static final String PIPELINED = "pipelined";
@@ -39,7 +40,7 @@ final class Load implements AutoCloseable {
     private static final int ORDERED_PRODUCERS = 4;
     private static final int IN_FLIGHT_MAX = 1_000;
     private static final int BODY_LENGTH = 256;
-    private static final Duration JOIN_LIMIT = Duration.ofSeconds(30);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
 
     private final Waystation client;
     private final String topic;
@@ -49,20 +50,22 @@ final class Load implements AutoCloseable {
     private final Producer producer;
     private final Consumer consumer;
     private final long periodNs;
-    private volatile boolean ended;
+    private volatile boolean stopped;
 
     /**
-     * Starts it.
+     * Starts the producers and the consumer.
      *
-     * @param ratePerSecond of all our producers together, half of it pipelined
-     * @param others by the kind of client that they are; each sends as much as an ordered one
+     * @param ratePerSecond the total send rate of the built-in producers, half of which is
+     *     pipelined
+     * @param externalProducers third-party producers by client type; each sends at the rate of one
+     *     ordered producer
      */
-    Load(
+    Workload(
             Waystation client,
             String topic,
             History history,
             int ratePerSecond,
-            Map<String, OtherProducer> others) {
+            Map<String, OtherProducer> externalProducers) {
         this.client = client;
         this.topic = topic;
         this.history = history;
@@ -77,48 +80,49 @@ final class Load implements AutoCloseable {
         run(PIPELINED, periodNs, this::sendPipelined);
         long orderedNs = periodNs * ORDERED_PRODUCERS;
         orderedNames().forEach(name -> run(name, orderedNs, this::sendAndWait));
-        others.forEach((kind, other) -> run(kind, orderedNs, label -> sendBy(other, label)));
+        externalProducers.forEach(
+                (kind, other) -> run(kind, orderedNs, label -> sendExternal(other, label)));
     }
 
     private static List<String> orderedNames() {
         return IntStream.range(0, ORDERED_PRODUCERS).mapToObj(i -> ORDERED + i).toList();
     }
 
-    /** Producers whose messages have an order. */
+    /** Returns the names of the producers whose messages must be stored in send order. */
     static Set<String> ordered() {
         return orderedNames().stream().collect(Collectors.toSet());
     }
 
-    /** Which kind of client a producer is. */
-    static String kind(Label label) {
+    /** Returns the client type of the producer that sent a message. */
+    static String clientType(MessageLabel label) {
         return label.producer().startsWith(ORDERED) ? ORDERED : label.producer();
     }
 
-    private interface Sending {
-        void send(Label label);
+    private interface Sender {
+        void send(MessageLabel label);
     }
 
-    private void run(String name, long everyNs, Sending sending) {
+    private void run(String name, long intervalNs, Sender sender) {
         threads.add(
                 Thread.ofPlatform()
                         .daemon()
                         .name("load " + name)
-                        .start(() -> sendAll(name, everyNs, sending)));
+                        .start(() -> sendAll(name, intervalNs, sender)));
     }
 
-    private void sendAll(String name, long everyNs, Sending sending) {
+    private void sendAll(String name, long intervalNs, Sender sender) {
         long nextNs = System.nanoTime();
-        for (long sequence = 0; !ended && history.hasRoom(); sequence++) {
-            sending.send(new Label(name, sequence));
-            // What a stop has held up is not sent faster afterwards.
-            nextNs = Math.max(nextNs + everyNs, System.nanoTime() - everyNs);
-            for (long leftNs = everyNs; leftNs > 0; leftNs = nextNs - System.nanoTime()) {
+        for (long sequence = 0; !stopped && history.hasRoom(); sequence++) {
+            sender.send(new MessageLabel(name, sequence));
+            // Do not catch up in a burst after an outage has delayed sends.
+            nextNs = Math.max(nextNs + intervalNs, System.nanoTime() - intervalNs);
+            for (long leftNs = intervalNs; leftNs > 0; leftNs = nextNs - System.nanoTime()) {
                 LockSupport.parkNanos(leftNs);
             }
         }
     }
 
-    private void sendAndWait(Label label) {
+    private void sendAndWait(MessageLabel label) {
         Message message =
                 Message.of(topic, label.body(BODY_LENGTH)).withOrderingKey(label.producer());
         Send send = history.begin(label);
@@ -129,7 +133,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    private void sendBy(OtherProducer other, Label label) {
+    private void sendExternal(OtherProducer other, MessageLabel label) {
         Send send = history.begin(label);
         try {
             Place place = other.send(topic, label.body(BODY_LENGTH));
@@ -139,19 +143,19 @@ final class Load implements AutoCloseable {
         }
     }
 
-    private void sendPipelined(Label label) {
+    private void sendPipelined(MessageLabel label) {
         inFlight.acquireUninterruptibly();
         Send send = history.begin(label);
         try {
             var unused =
                     producer.sendAsync(Message.of(topic, label.body(BODY_LENGTH)))
-                            .whenComplete((receipt, failure) -> answered(send, receipt, failure));
+                            .whenComplete((receipt, failure) -> onResponse(send, receipt, failure));
         } catch (WaystationException e) {
-            answered(send, null, e);
+            onResponse(send, null, e);
         }
     }
 
-    private void answered(Send send, @Nullable SendReceipt receipt, @Nullable Throwable failure) {
+    private void onResponse(Send send, @Nullable SendReceipt receipt, @Nullable Throwable failure) {
         inFlight.release();
         if (receipt != null) {
             history.end(acknowledged(send, receipt));
@@ -168,12 +172,12 @@ final class Load implements AutoCloseable {
     }
 
     private void receive(ReceivedMessage message) {
-        history.received(seen(message));
+        history.received(observe(message));
     }
 
-    static Seen seen(ReceivedMessage message) {
-        return new Seen(
-                Label.ofBody(message.text()),
+    static ObservedMessage observe(ReceivedMessage message) {
+        return new ObservedMessage(
+                MessageLabel.ofBody(message.text()),
                 place(message.queue(), message.offset()),
                 System.nanoTime());
     }
@@ -182,12 +186,12 @@ final class Load implements AutoCloseable {
         return new Place(queue.brokerName(), queue.queueId(), offset);
     }
 
-    /** Ends the sending and waits for the last answers; the consumer goes on. */
-    void endSending() {
-        ended = true;
+    /** Stops the producers and waits for their last responses. The consumer keeps running. */
+    void stopSending() {
+        stopped = true;
         try {
             for (Thread thread : threads) {
-                thread.join(JOIN_LIMIT);
+                thread.join(JOIN_TIMEOUT);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -197,7 +201,7 @@ final class Load implements AutoCloseable {
 
     @Override
     public void close() {
-        endSending();
+        stopSending();
         consumer.close();
         client.close();
     }

@@ -9,20 +9,20 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Starts node processes, and sees when they are ready.
+ * Starts node processes and detects when they are ready.
  *
- * @param program {@code bin/waystation} of an installed tree
- * @param entrance what the command line of a node, by its name, begins with
+ * @param program {@code bin/waystation} of an installation
+ * @param commandPrefix maps a node's name to the prefix of its command line
  */
-record Launch(Path program, Function<String, List<String>> entrance) {
+record NodeLauncher(Path program, Function<String, List<String>> commandPrefix) {
 
-    /** A session of its own: Ctrl-C and the end of a terminal do not reach the node. */
+    /** Runs a node in its own session, so that neither Ctrl-C nor closing the terminal stops it. */
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private static final int LINES_SHOWN_MAX = 20;
 
     NodeProcess start(ClusterNode node) {
-        List<String> command = new ArrayList<>(entrance.apply(node.name()));
+        List<String> command = new ArrayList<>(commandPrefix.apply(node.name()));
         if (Files.isExecutable(SETSID)) {
             command.add(SETSID.toString());
         }
@@ -41,26 +41,26 @@ record Launch(Path program, Function<String, List<String>> entrance) {
     }
 
     /**
-     * Whether the node has said that it is.
+     * Returns whether the node has printed its {@code READY} line.
      *
-     * @throws ClusterException with the end of its output, when it has ended instead
+     * @throws ClusterException if the node has exited; the message contains the end of its output
      */
     static boolean isReady(ClusterNode node) {
-        boolean ended = !node.isRunning();
+        boolean hasExited = !node.isRunning();
         try (Stream<String> lines = Files.lines(node.output())) {
-            List<String> said = lines.toList();
-            if (ended) {
+            List<String> output = lines.toList();
+            if (hasExited) {
                 throw new ClusterException(
                         "Node "
                                 + node.name()
                                 + " has exited:\n"
                                 + String.join(
                                         "\n",
-                                        said.subList(
-                                                Math.max(0, said.size() - LINES_SHOWN_MAX),
-                                                said.size())));
+                                        output.subList(
+                                                Math.max(0, output.size() - LINES_SHOWN_MAX),
+                                                output.size())));
             }
-            return said.stream().anyMatch(line -> line.startsWith("READY "));
+            return output.stream().anyMatch(line -> line.startsWith("READY "));
         } catch (IOException e) {
             throw new ClusterException(node.output() + " cannot be read: " + e, e);
         }
