@@ -6,11 +6,11 @@ import java.util.Optional;
  * An operation that is authorized by role. Each feature class declares its actions as public
  * constants and runs them through its {@link ActionContext}.
  *
- * @param name unique; stored in audit records, so it must never change
+ * @param name the unique name; it is stored in audit records, so it must never change
  * @param least the lowest role that may run the action
- * @param leastToPreview the lowest role that may preview it; empty if it has no preview
+ * @param leastToPreview the lowest role that may preview the action; empty if it has no preview
  * @param isAllowedForLocalUser whether the node's operating-system user, who otherwise has the
- *     operator role, may run it
+ *     operator role, may run the action
  */
 public record Action(
         String name, Role least, Optional<Role> leastToPreview, boolean isAllowedForLocalUser) {

@@ -25,7 +25,7 @@ public interface ActionContext {
     /** Runs a change and audits it, whether it succeeds, fails or is denied. */
     <T> T apply(Action action, Change change, Supplier<T> work);
 
-    /** Like {@link #apply}, for a change without a result. */
+    /** Runs and audits a change that has no result. */
     default void change(Action action, Change change, Runnable work) {
         boolean unused =
                 apply(

@@ -10,6 +10,9 @@ import java.lang.annotation.Target;
 @Target(ElementType.PARAMETER)
 public @interface Default {
 
-    /** As it would be written in a query. An empty text is also an empty collection or map. */
+    /**
+     * The default value, written as in a query string. An empty string also denotes an empty
+     * collection or map.
+     */
     String value();
 }

@@ -28,6 +28,9 @@ public @interface Endpoint {
     /** One sentence for the API reference. */
     String summary();
 
-    /** Whether unknown fields are ignored. Only for routes whose released version ignored them. */
+    /**
+     * Whether unknown request fields are ignored. Set it only on routes whose released version
+     * ignored them.
+     */
     boolean lenient() default false;
 }

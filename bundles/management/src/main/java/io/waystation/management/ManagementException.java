@@ -2,28 +2,37 @@ package io.waystation.management;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why something was not done. The message is for people and holds nothing secret. */
+/**
+ * Signals that a management operation was rejected or failed. The message is shown to users and
+ * must not contain secrets.
+ */
 public final class ManagementException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    /** What kind of no it is. */
+    /** The error category. */
     public enum Reason {
-        /** Nobody is signed in, or no longer: sign in (again). */
+        /** The user has no session, or the session has expired. The user must sign in. */
         NOT_SIGNED_IN,
-        /** Name, password, code or token is wrong. */
+        /** The user name, password, one-time code or token is incorrect. */
         WRONG_SECRET,
-        /** Too many wrong passwords: wait. */
+        /** Sign-in is temporarily locked after too many failed attempts. Retry later. */
         LOCKED,
-        /** The role is not enough. */
+        /** The user's role does not permit the action. */
         NOT_ALLOWED,
-        /** What was asked for cannot be. */
+        /** The request is invalid and must be corrected before it is retried. */
         INVALID,
-        /** It is not (or no longer) there. */
+        /** The requested object does not exist. */
         NOT_FOUND,
-        /** Somebody else has changed it meanwhile: look again. */
+        /**
+         * The request conflicts with the current state, for example after a concurrent change.
+         * Reload the state and retry.
+         */
         CONFLICT,
-        /** A broker, the name server or the disk did not do it; what was asked may be right. */
+        /**
+         * A broker, the name server or the disk failed to carry out the request, which may itself
+         * be valid.
+         */
         FAILED
     }
 

@@ -1,15 +1,18 @@
 package io.waystation.management;
 
-/** What an account may do; each role may do what the ones before it may. */
+/**
+ * The permission level of an account. Each role includes the permissions of the roles declared
+ * before it.
+ */
 public enum Role {
-    /** Sees, and changes nothing. */
+    /** Has read-only access. */
     VIEWER,
-    /** Runs the cluster: topics, consumer groups, messages. */
+    /** Operates the cluster: manages topics, consumer groups and messages. */
     OPERATOR,
-    /** Also says who may do what, and what code the nodes run. */
+    /** Also manages accounts, permissions and the code that the nodes run. */
     ADMINISTRATOR;
 
-    public boolean includes(Role least) {
-        return compareTo(least) >= 0;
+    public boolean includes(Role required) {
+        return compareTo(required) >= 0;
     }
 }

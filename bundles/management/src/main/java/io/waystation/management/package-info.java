@@ -1,15 +1,14 @@
 /**
- * What can be done to a cluster, and by whom: the one service behind the console, the command line
- * and the HTTP API.
+ * The management plane: the service behind the console, the command line and the HTTP API.
  *
- * <p>{@link io.waystation.management.service.Management} is the service. Whoever signs in gets an
- * {@link io.waystation.management.service.Operator}, and everything that can be done hangs on that:
- * topics, consumer groups and so on. Each {@link io.waystation.management.Action} has a least
- * {@link io.waystation.management.Role}; it is checked at every call, for the account as it is
- * then, and a change leaves a record in the audit log whatever became of it. Faces of the service
- * (views, requests) hold no rules of their own.
+ * <p>{@link io.waystation.management.service.Management} is the entry point. Signing in yields an
+ * {@link io.waystation.management.service.Operator}, which gives access to all features, such as
+ * topics and consumer groups. Each {@link io.waystation.management.Action} requires a minimum
+ * {@link io.waystation.management.Role}, which is checked on every call against the account's
+ * current role. Every change is recorded in the audit log, whatever its outcome. Console views and
+ * HTTP handlers contain no business rules.
  *
- * <p>Every method can be called by any thread and waits for brokers, the disk or both.
+ * <p>All methods are thread-safe and may block on brokers or the disk.
  */
 @org.osgi.annotation.bundle.Export
 @org.osgi.annotation.versioning.Version("0.1.0")

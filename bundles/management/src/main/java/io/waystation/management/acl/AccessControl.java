@@ -3,20 +3,20 @@ package io.waystation.management.acl;
 import java.util.List;
 
 /**
- * Access control of the cluster.
+ * The state of client access control in the cluster.
  *
- * @param on whether clients are refused what they may not do; otherwise whoever reaches the ports
- *     may do everything
- * @param clients that are there now, and how they fare with it on
+ * @param on whether permissions are enforced; otherwise any client that reaches the ports has full
+ *     access
+ * @param clients the connected clients, each with the result of its access check
  */
 public record AccessControl(boolean on, List<SeenClient> clients) {
 
-    /** Those that are refused, or would be. */
+    /** Returns the clients that are rejected, or would be if access control were on. */
     public List<SeenClient> refused() {
         return clients.stream().filter(client -> !client.refusal().isEmpty()).toList();
     }
 
-    /** Those that use an access key. */
+    /** Returns the clients that use the given access key. */
     public List<SeenClient> of(String accessKey) {
         return clients.stream().filter(client -> client.accessKey().equals(accessKey)).toList();
     }

@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Somebody who sends and receives, as he is shown: without his secret key.
+ * A user of the messaging clients, without its secret key.
  *
- * @param administrator whether he may do everything, with RocketMQ's tools, too
- * @param topics what he may do, one of {@link #PERMISSIONS}, by a topic's name; {@code beginning*}
- *     stands for all that begin like this, {@code *} for all others
- * @param groups the same of consumer groups
+ * @param administrator whether the user has full access, including through RocketMQ's admin tools
+ * @param topics the permission, one of {@link #PERMISSIONS}, by topic name; {@code prefix*} matches
+ *     all topics with that prefix and {@code *} matches all remaining topics
+ * @param groups the permission by consumer group name, with the same wildcards
  */
 public record ClientUser(
         String accessKey,
@@ -28,7 +28,7 @@ public record ClientUser(
         Map<String, String> topics,
         Map<String, String> groups) {
 
-    /** All there are. */
+    /** The names of all permissions. */
     public static final List<String> PERMISSIONS =
             Stream.of(Permission.values()).map(Permission::toString).toList();
 
@@ -40,7 +40,9 @@ public record ClientUser(
     }
 
     /**
-     * @throws ManagementException INVALID when there can be nobody like this
+     * Validates the access key and the permissions.
+     *
+     * @throws ManagementException INVALID if the access key, a name or a permission is invalid
      */
     void check() {
         checkKey(() -> ClientKeys.checkAccessKey(accessKey));
@@ -76,7 +78,7 @@ public record ClientUser(
                 });
     }
 
-    /** For brokers. */
+    /** Converts permissions to the form that brokers evaluate. */
     static Permissions permissions(Map<String, String> byName) {
         return new Permissions(
                 byName.entrySet().stream()
@@ -86,7 +88,7 @@ public record ClientUser(
                                         entry -> Permission.of(entry.getValue()))));
     }
 
-    /** For people. */
+    /** Returns a human-readable summary of the permissions. */
     String describe() {
         return (administrator ? "administrator, " : "")
                 + "topics "
@@ -95,7 +97,7 @@ public record ClientUser(
                 + list(groups);
     }
 
-    /** {@code name=permission}, with commas between them. */
+    /** Formats permissions as a comma-separated list of {@code name=permission}. */
     static String list(Map<String, String> permissions) {
         return permissions.entrySet().stream()
                 .map(entry -> entry.getKey() + "=" + entry.getValue())

@@ -3,7 +3,7 @@ package io.waystation.management.acl;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
-import io.waystation.management.acl.StoredClientUsers.Secret;
+import io.waystation.management.acl.StoredClientUsers.UserWithSecret;
 import io.waystation.management.state.SecretFile;
 import io.waystation.spi.access.ClientKeys;
 
@@ -11,64 +11,75 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What is to be written into what the consoles share, by what stands there, so that client users
- * change. Stateless.
+ * Computes the updates to the shared key-value store that add, change or remove client users.
+ * Stateless.
  */
 final class ClientUserChanges {
 
     private ClientUserChanges() {}
 
     /**
-     * @throws ManagementException INVALID when there can be nobody like this, CONFLICT when there
-     *     is one of that name
+     * Returns the updates that add a user.
+     *
+     * @throws ManagementException INVALID if the user is invalid, CONFLICT if its access key is in
+     *     use
      */
-    static Map<String, String> add(Map<String, String> seen, ClientUser wanted, String secretKey) {
-        wanted.check();
+    static Map<String, String> add(
+            Map<String, String> stored, ClientUser desired, String secretKey) {
+        desired.check();
         ClientUser.checkKey(() -> ClientKeys.checkSecretKey(secretKey));
-        if (StoredClientUsers.find(seen, wanted.accessKey()).isPresent()) {
-            throw Rejection.ALREADY_EXISTS.exception(wanted.accessKey());
+        if (StoredClientUsers.find(stored, desired.accessKey()).isPresent()) {
+            throw Rejection.ALREADY_EXISTS.exception(desired.accessKey());
         }
-        return withNode(seen, StoredClientUsers.put(new Secret(wanted, secretKey)));
+        return withNode(stored, StoredClientUsers.put(new UserWithSecret(desired, secretKey)));
     }
 
-    /** The nodes have keys of their own before anybody could need them. */
-    static Map<String, String> withNode(Map<String, String> seen, Map<String, String> changes) {
-        if (StoredClientUsers.find(seen, StoredClientUsers.NODE).isPresent()) {
+    /**
+     * Adds the nodes' internal user to the updates if it is missing, so that the nodes have
+     * credentials before access control can be enabled.
+     */
+    static Map<String, String> withNode(Map<String, String> stored, Map<String, String> changes) {
+        if (StoredClientUsers.find(stored, StoredClientUsers.NODE).isPresent()) {
             return changes;
         }
         Map<String, String> all = new HashMap<>(changes);
         ClientUser node = new ClientUser(StoredClientUsers.NODE, true, Map.of(), Map.of());
-        all.putAll(StoredClientUsers.put(new Secret(node, SecretFile.random())));
+        all.putAll(StoredClientUsers.put(new UserWithSecret(node, SecretFile.random())));
         return all;
     }
 
     /**
-     * @param shown what the operator saw
-     * @throws ManagementException INVALID, NOT_FOUND, or CONFLICT when he is no longer that
+     * Returns the updates that change a user's permissions.
+     *
+     * @param expected the user as the operator last saw it
+     * @throws ManagementException INVALID, NOT_FOUND, or CONFLICT if the user has changed since
      */
     static Map<String, String> change(
-            Map<String, String> seen, ClientUser shown, ClientUser wanted) {
-        wanted.check();
-        Secret now = existing(seen, wanted.accessKey());
-        if (!now.user().equals(shown)) {
-            throw Rejection.MODIFIED.exception(now.user().describe());
+            Map<String, String> stored, ClientUser expected, ClientUser desired) {
+        desired.check();
+        UserWithSecret current = existing(stored, desired.accessKey());
+        if (!current.user().equals(expected)) {
+            throw Rejection.MODIFIED.exception(current.user().describe());
         }
-        return StoredClientUsers.put(new Secret(wanted, now.secretKey()));
+        return StoredClientUsers.put(new UserWithSecret(desired, current.secretKey()));
     }
 
     /**
-     * @throws ManagementException NOT_FOUND, or INVALID when nobody could do anything any more
+     * Returns the updates that remove a user.
+     *
+     * @throws ManagementException NOT_FOUND, or INVALID if it is the last user and access control
+     *     is on
      */
-    static Map<String, String> remove(Map<String, String> seen, String accessKey) {
-        Secret gone = existing(seen, accessKey);
-        if (StoredClientUsers.isOn(seen) && StoredClientUsers.shown(seen).size() == 1) {
+    static Map<String, String> remove(Map<String, String> stored, String accessKey) {
+        UserWithSecret removed = existing(stored, accessKey);
+        if (StoredClientUsers.isOn(stored) && StoredClientUsers.visibleUsers(stored).size() == 1) {
             throw Rejection.LAST_CLIENT_USER.exception();
         }
-        return StoredClientUsers.remove(gone.user().accessKey());
+        return StoredClientUsers.remove(removed.user().accessKey());
     }
 
-    private static Secret existing(Map<String, String> seen, String accessKey) {
-        return StoredClientUsers.find(seen, accessKey)
+    private static UserWithSecret existing(Map<String, String> stored, String accessKey) {
+        return StoredClientUsers.find(stored, accessKey)
                 .filter(found -> !accessKey.equals(StoredClientUsers.NODE))
                 .orElseThrow(
                         () ->
@@ -77,12 +88,12 @@ final class ClientUserChanges {
     }
 
     /**
-     * Switches access control.
+     * Returns the updates that enable or disable access control.
      *
-     * @throws ManagementException INVALID when nobody could do anything any more
+     * @throws ManagementException INVALID if access control would be enabled without any user
      */
-    static Map<String, String> control(Map<String, String> seen, boolean isOn) {
-        if (isOn && StoredClientUsers.shown(seen).isEmpty()) {
+    static Map<String, String> control(Map<String, String> stored, boolean isOn) {
+        if (isOn && StoredClientUsers.visibleUsers(stored).isEmpty()) {
             throw Rejection.NO_CLIENT_USERS.exception();
         }
         return StoredClientUsers.control(isOn);

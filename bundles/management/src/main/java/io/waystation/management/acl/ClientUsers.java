@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Who sends and receives, with which keys, and what they may do, for one operator. What is changed
- * holds on every node within three seconds. Any thread.
+ * Manages client users, their keys and their permissions on behalf of one operator. Changes take
+ * effect on every node within three seconds. Thread-safe.
  */
 public final class ClientUsers {
 
@@ -42,12 +42,13 @@ public final class ClientUsers {
         this.reader = reader;
     }
 
-    /** By access key. */
+    /** Returns all client users, sorted by access key. */
     public List<ClientUser> list() {
-        return context.read(SEE_CLIENT_USERS, () -> StoredClientUsers.shown(shared.now().values()));
+        return context.read(
+                SEE_CLIENT_USERS, () -> StoredClientUsers.visibleUsers(shared.now().values()));
     }
 
-    /** Whether it is on, and whom it keeps out, or would. */
+    /** Returns whether access control is on, and which clients it rejects or would reject. */
     public AccessControl accessControl() {
         return context.preview(
                 SWITCH_ACCESS_CONTROL,
@@ -55,44 +56,45 @@ public final class ClientUsers {
                         new AccessControl(
                                 StoredClientUsers.isOn(shared.now().values()),
                                 SeenClient.of(
-                                        reader.ask(Admin::clients).values().stream()
+                                        reader.queryReplicas(Admin::clients).values().stream()
                                                 .flatMap(List::stream)
                                                 .toList())));
     }
 
     /**
-     * Makes a user.
+     * Creates a client user.
      *
-     * @param secretKey of somebody who has one already; empty: one is made
-     * @return the secret key; nobody is told it again
-     * @throws ManagementException CONFLICT when there is one with that access key
+     * @param secretKey an existing secret key, or empty to generate one
+     * @return the secret key, which cannot be retrieved later
+     * @throws ManagementException CONFLICT if the access key is in use
      */
-    public String add(ClientUser wanted, String secretKey) {
+    public String add(ClientUser desired, String secretKey) {
         String secret = secretKey.isEmpty() ? SecretFile.random() : secretKey;
         context.change(
                 ADD_CLIENT_USER,
-                new Change(wanted.accessKey(), "", wanted.describe()),
-                () -> change(seen -> ClientUserChanges.add(seen, wanted, secret)));
+                new Change(desired.accessKey(), "", desired.describe()),
+                () -> change(seen -> ClientUserChanges.add(seen, desired, secret)));
         return secret;
     }
 
     /**
-     * Changes what a user may do; the secret key stays.
+     * Changes a user's permissions and keeps its secret key.
      *
-     * @param seen what the operator saw
-     * @throws ManagementException CONFLICT when it is no longer that
+     * @param seen the user as the operator last saw it
+     * @throws ManagementException CONFLICT if the user has changed since
      */
-    public void change(ClientUser seen, ClientUser wanted) {
+    public void change(ClientUser seen, ClientUser desired) {
         context.change(
                 CHANGE_CLIENT_USER,
-                new Change(wanted.accessKey(), seen.describe(), wanted.describe()),
-                () -> change(values -> ClientUserChanges.change(values, seen, wanted)));
+                new Change(desired.accessKey(), seen.describe(), desired.describe()),
+                () -> change(values -> ClientUserChanges.change(values, seen, desired)));
     }
 
     /**
-     * Clients that use the keys are refused from then on, if access control is on.
+     * Removes a client user. If access control is on, clients that use its keys are rejected
+     * afterwards.
      *
-     * @throws ManagementException INVALID when nobody could do anything any more
+     * @throws ManagementException INVALID if it is the last user and access control is on
      */
     public void remove(String accessKey) {
         context.change(
@@ -102,9 +104,9 @@ public final class ClientUsers {
     }
 
     /**
-     * Has clients refused what they may not do, or no longer.
+     * Enables or disables the enforcement of client permissions.
      *
-     * @throws ManagementException INVALID when nobody could do anything any more
+     * @throws ManagementException INVALID if access control would be enabled without any user
      */
     public void switchAccessControl(boolean on) {
         context.change(

@@ -35,9 +35,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What clients may do, as this node has it: on every node, with a console or without. It goes by a
- * copy in a file, so that a broker knows it before anything else has started, and while no voter
- * leads. The controller has the original, on a node that is alone its console. Any thread.
+ * Provides the client access rules on this node. Runs on every node, with or without a console. The
+ * rules are cached in a file, so that the broker has them before other components start and while
+ * the controller has no leader. The authoritative copy is in the controller, or in the console's
+ * store on a standalone node. Thread-safe.
  *
  * <p>Lost files never turn access control off. An {@link AccessMarker} outside the data directory
  * records that it is on; without its users the node then refuses all clients.
@@ -49,10 +50,10 @@ import java.util.function.Supplier;
 public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeAccess.class);
-    private static final String COPY = "client-access";
+    private static final String CACHE_FILE = "client-access";
 
-    /** The node's own keys, for commands of its user. */
-    private static final String OWN_KEYS = "client-keys";
+    /** The file that holds the node's own credentials, which local commands use. */
+    private static final String NODE_KEYS_FILE = "client-keys";
 
     private static final String USERS_MISSING =
             "Access control is on, but this node's client users are missing or damaged, so it"
@@ -69,21 +70,25 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     private final Path data;
     private final AccessMarker marker;
     private final Runnable startManagement;
-    private final boolean isAlone;
+    private final boolean isStandalone;
     private final ClientAudit audit;
-    private final PeriodicRefresh renewal = new PeriodicRefresh("client-access", this::renew);
+    private final PeriodicRefresh periodicRefresh =
+            new PeriodicRefresh("client-access", this::refreshPeriodically);
     private volatile AccessRules rules;
     private volatile Optional<String> lockout = Optional.empty();
     private volatile Optional<Credentials> own = Optional.empty();
 
-    // Guarded by this:
-    private Map<String, String> copied;
+    // The following fields are guarded by this.
+    private Map<String, String> cached;
 
-    private Supplier<KeyValues> original;
+    private Supplier<KeyValues> source;
 
-    /** Of the node; DS turns {@code _} into {@code .}. */
+    /**
+     * The node settings that this component reads. Declarative Services maps {@code _} in a method
+     * name to {@code .} in the key.
+     */
     public @interface Settings {
-        /** Absolute path of the node's data. */
+        /** The absolute path of the node's data directory. */
         String data_folder();
 
         String[] cluster_nodes();
@@ -96,33 +101,40 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
                 settings.cluster_nodes().length == 0,
                 new Controller(context).keyValues()::read,
                 () -> NodeCalls.activateHandlers(context));
-        renewal.start();
+        periodicRefresh.start();
     }
 
     /**
-     * @param data folder of this node
-     * @param controller what it has, where the node is not alone
+     * Creates an instance without starting the periodic refresh.
+     *
+     * @param data the node's data directory
+     * @param controller reads the controller's key-value store; unused on a standalone node
      */
-    NodeAccess(Path data, boolean isAlone, Supplier<KeyValues> controller) {
-        this(data, isAlone, controller, () -> {});
+    NodeAccess(Path data, boolean isStandalone, Supplier<KeyValues> controller) {
+        this(data, isStandalone, controller, () -> {});
     }
 
     private NodeAccess(
-            Path data, boolean isAlone, Supplier<KeyValues> controller, Runnable startManagement) {
-        // Other nodes get this one's audit records only while its management service runs.
-        audit = new ClientAudit(data, InstantSource.system(), isAlone ? () -> {} : startManagement);
+            Path data,
+            boolean isStandalone,
+            Supplier<KeyValues> controller,
+            Runnable startManagement) {
+        // Other nodes receive this node's audit records only while its management service runs.
+        audit =
+                new ClientAudit(
+                        data, InstantSource.system(), isStandalone ? () -> {} : startManagement);
         this.data = data;
-        this.isAlone = isAlone;
+        this.isStandalone = isStandalone;
         this.startManagement = startManagement;
         marker = new AccessMarker(data.resolveSibling(ClientAccess.MARKER));
-        copied = read();
-        rules = use(copied);
+        cached = read();
+        rules = use(cached);
         if (isRestoring(data)) {
-            write(copied);
+            write(cached);
         } else if (rules.isOn() && lockout.isEmpty()) {
             marker.set();
         }
-        original = isAlone ? () -> KeyValues.EMPTY : controller;
+        source = isStandalone ? () -> KeyValues.EMPTY : controller;
     }
 
     @Override
@@ -147,70 +159,76 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     @Override
     public List<ReplicaAlarm> alarms() {
-        return lockout().map(why -> new ReplicaAlarm("CLIENT_USERS_MISSING", "", 0, why)).stream()
+        return lockout()
+                .map(reason -> new ReplicaAlarm("CLIENT_USERS_MISSING", "", 0, reason))
+                .stream()
                 .toList();
     }
 
-    /** By which this node's own requests to brokers are signed; empty before there are users. */
+    /**
+     * Returns the credentials that sign this node's requests to brokers, or empty if no client user
+     * has been created yet.
+     */
     public Optional<Credentials> own() {
         return own;
     }
 
     /**
-     * Returns the client users to the console's store if it has lost them. A standalone node
-     * follows that store from now on.
+     * Restores the client users to the console's store if the store has lost them. A standalone
+     * node reads its rules from that store afterwards.
      */
     public void follow(KeyValueCache console) {
         synchronized (this) {
             if (!isRestoring(data)
-                    && !copied.isEmpty()
+                    && !cached.isEmpty()
                     && StoredClientUsers.of(console.now().values()).isEmpty()
-                    && (isAlone || console.now().revision() == 0)) {
+                    && (isStandalone || console.now().revision() == 0)) {
                 restoreTo(console);
             }
-            if (isAlone) {
-                original = console::now;
+            if (isStandalone) {
+                source = console::now;
             }
         }
-        if (isAlone) {
-            renewal.tryNow();
+        if (isStandalone) {
+            periodicRefresh.tryNow();
         }
     }
 
     private void restoreTo(KeyValueCache console) {
-        if (isAlone) {
+        if (isStandalone) {
             LOG.error(
                     "The stored accounts, API tokens and console settings are missing. Restore them"
                         + " with 'waystation backup restore --settings', or create an administrator"
                         + " with 'waystation setup'. Access control is unchanged");
         }
-        console.restoreLocally(ClientUserChanges.withNode(copied, copied));
+        console.restoreLocally(ClientUserChanges.withNode(cached, cached));
     }
 
-    private void renew() {
-        if (isAlone && lockout.isPresent()) {
-            // It has the original, and starts only on demand.
+    private void refreshPeriodically() {
+        if (isStandalone && lockout.isPresent()) {
+            // The management service holds the authoritative copy, and it starts only on demand.
             startManagement.run();
         }
         refresh();
     }
 
     /**
-     * Takes over what was changed.
+     * Reloads the rules from the authoritative copy and persists them if they have changed.
      *
-     * @throws ManagementException FAILED while no voter leads, and when it cannot be written
+     * @throws ManagementException FAILED if the controller has no leader or the file cannot be
+     *     written
      */
     public synchronized void refresh() {
         if (isRestoring(data)) {
             return;
         }
-        KeyValues shared = original.get();
+        KeyValues shared = source.get();
         Map<String, String> now = StoredClientUsers.of(shared.values());
-        // Before the first change a node that was alone is about to hand over what it had.
-        if (shared.revision() > 0 && !now.equals(copied)) {
+        // At revision 0, a formerly standalone node has yet to import its users into the cluster.
+        if (shared.revision() > 0 && !now.equals(cached)) {
             rules = use(now);
             write(now);
-            copied = now;
+            cached = now;
         }
     }
 
@@ -220,7 +238,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
                         .map(node -> new Credentials(StoredClientUsers.NODE, node.secretKey()));
         // No command can remove the last user while access control is on.
         boolean areMissing =
-                StoredClientUsers.isOn(values) && StoredClientUsers.shown(values).isEmpty();
+                StoredClientUsers.isOn(values) && StoredClientUsers.visibleUsers(values).isEmpty();
         String reason = isRestoring(data) ? RESTORED_USERS_DAMAGED : USERS_MISSING;
         if (areMissing && lockout.isEmpty()) {
             LOG.error("{}", reason);
@@ -235,19 +253,24 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         } else {
             marker.clear();
         }
-        ValueFile.write(data.resolve(COPY), values);
-        own.ifPresent(keys -> SecretFile.write(data.resolve(OWN_KEYS), keys.text()));
+        ValueFile.write(data.resolve(CACHE_FILE), values);
+        own.ifPresent(keys -> SecretFile.write(data.resolve(NODE_KEYS_FILE), keys.text()));
     }
 
-    /** The rules of a restored backup apply until the cluster has imported them. */
+    /**
+     * Returns whether a restored backup awaits import by the cluster. Its rules apply until then.
+     */
     private static boolean isRestoring(Path data) {
         return Files.exists(data.resolve(BackupSettings.PENDING));
     }
 
-    /** What cannot be read lets nobody in until the original has answered. */
+    /**
+     * Reads the cached rules. If they are unreadable, returns rules that reject all clients until
+     * the next successful refresh.
+     */
     private Map<String, String> read() {
         boolean isRestored = isRestoring(data);
-        Path file = data.resolve(isRestored ? BackupSettings.PENDING : COPY);
+        Path file = data.resolve(isRestored ? BackupSettings.PENDING : CACHE_FILE);
         try {
             Map<String, String> values =
                     isRestored
@@ -267,7 +290,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     private Map<String, String> readCopy(Path file) throws IOException {
         Map<String, String> values = StoredClientUsers.of(ValueFile.read(file));
         boolean hadUsers =
-                marker.isSet() || (Files.notExists(file) && Files.exists(data.resolve(OWN_KEYS)));
+                marker.isSet()
+                        || (Files.notExists(file) && Files.exists(data.resolve(NODE_KEYS_FILE)));
         if (values.isEmpty() && hadUsers) {
             throw new IOException("the file is missing or empty");
         }
@@ -280,7 +304,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     @Deactivate
     public void close() {
-        renewal.close();
+        periodicRefresh.close();
         audit.close();
     }
 }

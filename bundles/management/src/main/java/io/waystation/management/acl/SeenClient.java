@@ -9,14 +9,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A client that has sent brokers heartbeats in the last 90 seconds.
+ * A client that has sent a heartbeat to a broker in the last 90 seconds.
  *
- * @param accessKey as it says; empty: it has none
- * @param refusal what access control has against it, for people; empty: nothing
+ * @param accessKey the access key that the client reports; empty if it has none
+ * @param refusal the human-readable reason why access control rejects the client; empty if it is
+ *     accepted
  */
 public record SeenClient(String id, String address, String accessKey, String refusal) {
 
-    /** Of what brokers say; one of them is enough to refuse it. */
+    /**
+     * Merges the clients that the brokers report. A client counts as rejected if any broker rejects
+     * it.
+     */
     static List<SeenClient> of(Collection<ReplicaFacts> brokers) {
         Map<String, SeenClient> all = new TreeMap<>();
         for (ReplicaFacts broker : brokers) {

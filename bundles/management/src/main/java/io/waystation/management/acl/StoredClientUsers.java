@@ -15,35 +15,36 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Client users, and whether there is access control, as they are written into what the consoles of
- * a cluster share. Stateless.
+ * Encodes client users and the access control switch as entries of the shared key-value store.
+ * Stateless.
  */
 final class StoredClientUsers {
 
-    /**
-     * Stands for the nodes themselves, which ask brokers, too; no other can have this access key.
-     */
+    /** The access key with which the nodes themselves call brokers. No other user can have it. */
     static final String NODE = "(node)";
 
     private static final String USER = "client-user.";
     private static final String CONTROL = "access-control";
     private static final String ON = "on";
 
-    /** A text that is too long for one value goes on in others: {@code client-user.shop#1}. */
+    /**
+     * Separates the part number in the keys of a user that is too long for one value, as in {@code
+     * client-user.shop#1}.
+     */
     private static final char PART = '#';
 
     private static final int PARTS_MAX = 10;
     private static final int PART_CHARS = KeyValues.VALUE_CHARS_MAX;
 
-    private static final String BETWEEN = " ";
+    private static final String SEPARATOR = " ";
     private static final String ADMINISTRATOR = "administrator";
 
-    /** With what is not shown. */
-    record Secret(ClientUser user, String secretKey) {
+    /** A client user together with its secret key. */
+    record UserWithSecret(ClientUser user, String secretKey) {
 
-        private static Secret of(String accessKey, String text) {
-            String[] parts = text.split(BETWEEN, -1);
-            return new Secret(
+        private static UserWithSecret of(String accessKey, String text) {
+            String[] parts = text.split(SEPARATOR, -1);
+            return new UserWithSecret(
                     new ClientUser(
                             accessKey,
                             parts[1].equals(ADMINISTRATOR),
@@ -63,7 +64,7 @@ final class StoredClientUsers {
 
         private String text() {
             return String.join(
-                    BETWEEN,
+                    SEPARATOR,
                     secretKey,
                     user.administrator() ? ADMINISTRATOR : "",
                     ClientUser.list(user.topics()),
@@ -82,7 +83,7 @@ final class StoredClientUsers {
 
     private StoredClientUsers() {}
 
-    /** What concerns clients, of all that consoles share. */
+    /** Returns the entries of the shared store that concern client access. */
     static Map<String, String> of(Map<String, String> shared) {
         return shared.entrySet().stream()
                 .filter(value -> value.getKey().startsWith(USER) || value.getKey().equals(CONTROL))
@@ -102,18 +103,18 @@ final class StoredClientUsers {
         return Map.of(CONTROL, isOn ? ON : "");
     }
 
-    static Optional<Secret> find(Map<String, String> shared, String accessKey) {
+    static Optional<UserWithSecret> find(Map<String, String> shared, String accessKey) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < PARTS_MAX; i++) {
             text.append(shared.getOrDefault(key(accessKey, i), ""));
         }
         return text.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Secret.of(accessKey, text.toString()));
+                : Optional.of(UserWithSecret.of(accessKey, text.toString()));
     }
 
-    /** By access key, that of the nodes, too. */
-    static Collection<Secret> all(Map<String, String> shared) {
+    /** Returns all users, including the nodes' internal user, sorted by access key. */
+    static Collection<UserWithSecret> all(Map<String, String> shared) {
         return shared.keySet().stream()
                 .filter(key -> key.startsWith(USER) && key.indexOf(PART) < 0)
                 .sorted()
@@ -121,16 +122,16 @@ final class StoredClientUsers {
                 .toList();
     }
 
-    /** Those whom people have made. */
-    static List<ClientUser> shown(Map<String, String> shared) {
+    /** Returns all users except the nodes' internal user. */
+    static List<ClientUser> visibleUsers(Map<String, String> shared) {
         return all(shared).stream()
-                .map(Secret::user)
+                .map(UserWithSecret::user)
                 .filter(user -> !user.accessKey().equals(NODE))
                 .toList();
     }
 
-    /** What is to be written for a user, in the place of whatever there was. */
-    static Map<String, String> put(Secret secret) {
+    /** Returns the updates that store a user and replace any previous version. */
+    static Map<String, String> put(UserWithSecret secret) {
         return write(secret.user().accessKey(), secret.text());
     }
 
@@ -139,7 +140,9 @@ final class StoredClientUsers {
     }
 
     /**
-     * @throws IllegalArgumentException when it is too long
+     * Returns the updates that store the text, split into as many values as needed.
+     *
+     * @throws IllegalArgumentException if the text is too long
      */
     private static Map<String, String> write(String accessKey, String text) {
         if (text.length() > PARTS_MAX * PART_CHARS) {
@@ -159,7 +162,7 @@ final class StoredClientUsers {
         return USER + accessKey + (part == 0 ? "" : PART + Integer.toString(part));
     }
 
-    /** What brokers go by. */
+    /** Returns the access rules that brokers enforce. */
     static AccessRules rules(Map<String, String> shared) {
         Map<String, ClientRights> users = new HashMap<>();
         all(shared).forEach(secret -> users.put(secret.user().accessKey(), secret.rights()));

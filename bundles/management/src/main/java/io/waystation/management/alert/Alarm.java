@@ -3,14 +3,14 @@ package io.waystation.management.alert;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 /**
- * Something about the cluster that an operator should look at.
+ * A condition in the cluster that needs an operator's attention.
  *
- * @param value what is too much or too little of it, in percent, bytes, messages, hours or days; 0
- *     where there is no number
- * @param sinceMs since when this node has seen it, ms since 1970
+ * @param of the affected node, group or replica; a replica is written {@code group@node}
+ * @param value the measured value in percent, bytes, messages, hours or days; 0 if the kind has
+ *     none
+ * @param sinceMs when this node first observed the condition, in epoch milliseconds
  * @param subject distinguishes the alarms of one kind that a replica raises; otherwise empty
- * @param detail the description in English; empty unless a node or a replica raised the alarm. For
- *     a replica, {@code of} is {@code group@node}
+ * @param detail the description in English; empty unless a node or a replica raised the alarm
  */
 public record Alarm(Kind kind, String of, long value, long sinceMs, String subject, String detail) {
     /** Creates an alarm that the console has detected itself. */
@@ -43,17 +43,17 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         return new Alarm(kind, of, value, timeMs, subject, detail);
     }
 
-    /** What it is. */
+    /** The type of an alarm, in order of decreasing urgency. */
     public enum Kind {
-        /** The cluster cannot be asked. */
+        /** No name server is reachable, so the cluster cannot be queried. */
         NO_NAME_SERVER,
-        /** No voter of the controller leads: no master can be replaced. */
+        /** The controller has no leader, so a failed master cannot be replaced. */
         NO_CONTROLLER,
-        /** A broker group takes no messages. */
+        /** A broker group has no master and accepts no messages. */
         NO_MASTER,
-        /** A node's disk has made no progress for as many seconds as the value says. */
+        /** A node's disk has made no progress. The alarm's value is the duration in seconds. */
         DISK_STALLED,
-        /** No replica on a node answers. */
+        /** No replica on a node responds. */
         NODE_SILENT,
         /** A replica is not in sync, or far behind. */
         REPLICA_BEHIND,
@@ -77,19 +77,19 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         RETENTION_PAUSED,
         /** A node's disk is almost full. */
         DISK,
-        /** A consumer group has much left to consume. */
+        /** A consumer group's backlog has reached the alarm threshold. */
         BACKLOG,
         /** The last backup of a broker group failed. */
         BACKUP_FAILED,
         /** The last good backup of a broker group is too old, or there is none. */
         BACKUP_OLD,
-        /** The certificate of a node's console ends within a week, or has ended. */
+        /** A node's certificate expires within a week, or has expired. */
         CERTIFICATE_URGENT,
-        /** It ends within a month. */
+        /** A node's certificate expires within a month. */
         CERTIFICATE_ENDS
     }
 
-    /** The same one, however much it is by now. */
+    /** The identity of an alarm, which stays the same when its value changes. */
     public record Cause(Kind kind, String of, String subject) {
         public Cause(Kind kind, String of) {
             this(kind, of, "");

@@ -11,31 +11,33 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The alarms that there are now. One look does not make an alarm: what is there again at the next
- * one does, so that a hand-over or a restart makes none. Alarms that replicas raise count at once.
- * Any thread.
+ * Holds the active alarms. A condition that the console detects becomes an alarm only if two
+ * consecutive checks find it, so that a master handover or a restart raises none. Alarms that
+ * replicas raise are active immediately. Thread-safe.
  */
 public final class AlarmBoard {
 
-    private Map<Cause, Alarm> seen = Map.of();
-    private Map<Cause, Alarm> raised = Map.of();
-    private Map<Cause, Alarm> ofPlugins = Map.of();
-    private Map<Cause, Alarm> ofNodes = Map.of();
-    private long lookedMs;
+    private Map<Cause, Alarm> detected = Map.of();
+    private Map<Cause, Alarm> replicaAlarms = Map.of();
+    private Map<Cause, Alarm> pluginAlarms = Map.of();
+    private Map<Cause, Alarm> nodeAlarms = Map.of();
+    private long lastCheckMs;
 
     /**
-     * @param found the value of each that is there at this look
+     * Records the result of a periodic check.
+     *
+     * @param found the measured value of each condition that the check found
      */
-    public synchronized void look(long nowMs, Map<Cause, Long> found) {
+    public synchronized void update(long nowMs, Map<Cause, Long> found) {
         Map<Cause, Alarm> next = new HashMap<>();
         found.forEach(
                 (cause, value) -> {
-                    Alarm before = seen.get(cause);
+                    Alarm before = detected.get(cause);
                     long sinceMs = before == null ? nowMs : before.sinceMs();
                     next.put(cause, new Alarm(cause.kind(), cause.of(), value, sinceMs));
                 });
-        seen = next;
-        lookedMs = nowMs;
+        detected = next;
+        lastCheckMs = nowMs;
     }
 
     /**
@@ -50,22 +52,23 @@ public final class AlarmBoard {
                     for (ReplicaFacts replica : ofGroup) {
                         for (ReplicaAlarm each : replica.alarms()) {
                             Alarm alarm = Alarm.raisedBy(group + "@" + replica.node(), each, nowMs);
-                            long sinceMs = raised.getOrDefault(alarm.cause(), alarm).sinceMs();
+                            long sinceMs =
+                                    replicaAlarms.getOrDefault(alarm.cause(), alarm).sinceMs();
                             next.put(alarm.cause(), alarm.since(sinceMs));
                         }
                     }
                 });
-        raised = next;
+        replicaAlarms = next;
     }
 
     /** Replaces the alarms that plugins have raised, which are given by node. */
     public synchronized void collectPlugins(long nowMs, Map<String, List<ReplicaAlarm>> byNode) {
-        ofPlugins = updated(ofPlugins, nowMs, byNode);
+        pluginAlarms = updated(pluginAlarms, nowMs, byNode);
     }
 
     /** Replaces the alarms that nodes have raised, which are given by node. */
     public synchronized void collectNodes(long nowMs, Map<String, List<ReplicaAlarm>> byNode) {
-        ofNodes = updated(ofNodes, nowMs, byNode);
+        nodeAlarms = updated(nodeAlarms, nowMs, byNode);
     }
 
     private static Map<Cause, Alarm> updated(
@@ -83,13 +86,13 @@ public final class AlarmBoard {
         return next;
     }
 
-    /** The most urgent kinds first. */
+    /** Returns the active alarms, most urgent kind first. */
     public synchronized List<Alarm> list() {
         Stream<Alarm> confirmed =
-                seen.values().stream().filter(alarm -> alarm.sinceMs() < lookedMs);
+                detected.values().stream().filter(alarm -> alarm.sinceMs() < lastCheckMs);
         return Stream.concat(
                         confirmed,
-                        Stream.of(raised, ofNodes, ofPlugins)
+                        Stream.of(replicaAlarms, nodeAlarms, pluginAlarms)
                                 .flatMap(each -> each.values().stream()))
                 .sorted(
                         Comparator.comparing(Alarm::kind)

@@ -8,15 +8,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Somebody who is told of alarms. Any thread; waits for the answer. */
+/**
+ * A destination for alarm notifications. Implementations are thread-safe and block until the
+ * destination responds.
+ */
 public interface AlarmReceiver {
 
-    /** All kinds, each as it is set now; empty while it is not. */
+    /**
+     * One factory per receiver type. Each creates a receiver from the current settings, or returns
+     * empty if that type is not configured.
+     */
     List<Function<KeyValues, Optional<AlarmReceiver>>> KINDS = List.of(WebHook::in, MailServer::in);
 
     /**
-     * @param facts of which {@code text} is for people
-     * @throws ManagementException FAILED when it was not taken
+     * Sends a notification.
+     *
+     * @param facts the notification's fields; the field {@code text} is the human-readable summary
+     * @throws ManagementException FAILED if the destination did not accept the notification
      */
-    void tell(Map<String, ?> facts);
+    void send(Map<String, ?> facts);
 }

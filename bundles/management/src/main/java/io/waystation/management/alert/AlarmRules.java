@@ -17,12 +17,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What of all that is known of a cluster is an alarm.
+ * The thresholds and rules that derive alarms from the cluster's state.
  *
- * @param diskPercent how full a disk may be: retention by the disk's fill begins before the initial
- *     value, unless it is off or others fill the disk
- * @param lagBytes how far a replica may be behind
- * @param backlogMessages how much a consumer group may have left
+ * @param diskPercent the disk usage threshold. Disk-based retention starts below the default, so
+ *     the default is reached only if that retention is off or other files fill the disk
+ * @param lagBytes the replica lag threshold
+ * @param backlogMessages the consumer group backlog threshold
  */
 public record AlarmRules(long diskPercent, long lagBytes, long backlogMessages) {
 
@@ -33,19 +33,17 @@ public record AlarmRules(long diskPercent, long lagBytes, long backlogMessages) 
                 Setting.BACKLOG_MESSAGES.numberIn(settings));
     }
 
-    /**
-     * @return the value of each that there is
-     */
+    /** Returns the alarm conditions that currently hold, each with its measured value. */
     public Map<Cause, Long> find(List<BrokerGroup> groups, Map<Series, Double> measured) {
         Map<Cause, Long> found = new HashMap<>();
-        Set<String> silent = silentNodes(groups);
-        silent.forEach(node -> found.put(new Cause(Kind.NODE_SILENT, node), 0L));
+        Set<String> unreachable = unreachableNodes(groups);
+        unreachable.forEach(node -> found.put(new Cause(Kind.NODE_SILENT, node), 0L));
         for (BrokerGroup group : groups) {
             if (group.replicas().stream().noneMatch(each -> each.state() == State.MASTER)) {
                 found.put(new Cause(Kind.NO_MASTER, group.name()), 0L);
             }
             for (Replica replica : group.replicas()) {
-                if (!silent.contains(replica.node()) && isBehind(replica)) {
+                if (!unreachable.contains(replica.node()) && isBehind(replica)) {
                     found.put(
                             new Cause(Kind.REPLICA_BEHIND, group.name() + "@" + replica.node()),
                             Math.max(0, replica.lagBytes()));
@@ -63,27 +61,27 @@ public record AlarmRules(long diskPercent, long lagBytes, long backlogMessages) 
         return found;
     }
 
-    /** Returns alarms for nodes such as a witness, whose state no replica reveals. */
-    public static Map<Cause, Long> findSilentWithoutReplicas(
+    /** Returns alarms for disconnected nodes that host no replica, such as a witness. */
+    public static Map<Cause, Long> findUnreachableWithoutReplicas(
             List<BrokerGroup> groups, List<String> disconnectedNodes) {
         return disconnectedNodes.stream()
                 .filter(node -> groups.stream().noneMatch(group -> group.members().contains(node)))
                 .collect(Collectors.toMap(node -> new Cause(Kind.NODE_SILENT, node), _ -> 0L));
     }
 
-    /** Those none of whose replicas answers. */
-    private static Set<String> silentNodes(List<BrokerGroup> groups) {
-        Set<String> silent = new HashSet<>();
-        Set<String> heard = new HashSet<>();
+    /** Returns the nodes on which no replica responds. */
+    private static Set<String> unreachableNodes(List<BrokerGroup> groups) {
+        Set<String> unreachable = new HashSet<>();
+        Set<String> reachable = new HashSet<>();
         for (BrokerGroup group : groups) {
             for (Replica replica : group.replicas()) {
-                (replica.state() == State.SILENT ? silent : heard).add(replica.node());
+                (replica.state() == State.SILENT ? unreachable : reachable).add(replica.node());
             }
         }
-        silent.removeAll(heard);
-        // Without a controller nobody knows whose replica it is that does not answer.
-        silent.remove("");
-        return silent;
+        unreachable.removeAll(reachable);
+        // Without a controller, the node of an unreachable replica is unknown.
+        unreachable.remove("");
+        return unreachable;
     }
 
     private boolean isBehind(Replica replica) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is wrong with the cluster, for one operator. Any thread. */
+/** Lists the cluster's alarms and tests notifications on behalf of one operator. Thread-safe. */
 public final class Alarms {
 
     public static final Action TEST_NOTIFICATION =
@@ -31,16 +31,16 @@ public final class Alarms {
         this.settings = settings;
     }
 
-    /** Those that there are now, the most urgent kinds first. */
+    /** Returns the active alarms, most urgent kind first. */
     public List<Alarm> list() {
         return context.read(ClusterStatus.SEE_CLUSTER, board::list);
     }
 
     /**
-     * Tells everybody something who would be told of an alarm, as it is set now.
+     * Sends a test notification to every configured receiver.
      *
-     * @throws ManagementException INVALID when that is nobody, FAILED when somebody does not take
-     *     it
+     * @throws ManagementException INVALID if no receiver is configured, FAILED if a receiver does
+     *     not accept the notification
      */
     public void tellTest() {
         context.change(
@@ -56,7 +56,7 @@ public final class Alarms {
                         throw Rejection.NO_RECEIVERS.exception();
                     }
                     receivers.forEach(
-                            receiver -> receiver.tell(Map.of("text", TEXT, "event", "test")));
+                            receiver -> receiver.send(Map.of("text", TEXT, "event", "test")));
                 });
     }
 

@@ -18,15 +18,18 @@ public final class Certificates {
     private static final long DAYS_MAX = 30;
     private static final long URGENT_DAYS_MAX = 7;
 
-    /** After so long the node is taken for gone: others are not told that it is. */
-    private static final long OVER_DAYS_MAX = 30;
+    /**
+     * Days after expiry at which the alarm ends. The node is then presumed removed, because nothing
+     * else deletes its entry.
+     */
+    private static final long EXPIRED_DAYS_MAX = 30;
 
     private Certificates() {}
 
     /** Records the expiry of every node that has reported, with or without a console. */
-    public static void note(KeyValueCache shared, TlsStatus status) {
+    public static void recordExpiry(KeyValueCache shared, TlsStatus status) {
         for (TlsStatus.NodeCertificates node : status.nodes()) {
-            note(
+            recordExpiry(
                     shared,
                     node.node(),
                     node.certificates().stream()
@@ -37,27 +40,29 @@ public final class Certificates {
     }
 
     /**
-     * To be called again and again.
+     * Records a node's certificate expiry if it has changed. Called periodically.
      *
-     * @param untilMs ms since 1970; 0: the node has none
+     * @param untilMs the expiry in epoch milliseconds, or 0 if the node has no certificate
      */
-    public static void note(KeyValueCache shared, String node, long untilMs) {
-        Map<String, String> wanted = Map.of(KEY + node, untilMs == 0 ? "" : Long.toString(untilMs));
-        if (!isSo(shared.now(), wanted)) {
-            shared.changeAtLeastHere(seen -> isSo(seen, wanted) ? Map.of() : wanted);
+    public static void recordExpiry(KeyValueCache shared, String node, long untilMs) {
+        Map<String, String> desired =
+                Map.of(KEY + node, untilMs == 0 ? "" : Long.toString(untilMs));
+        if (!isStored(shared.now(), desired)) {
+            shared.changeAtLeastHere(stored -> isStored(stored, desired) ? Map.of() : desired);
         }
     }
 
-    private static boolean isSo(KeyValues seen, Map<String, String> wanted) {
-        return wanted.entrySet().stream()
+    private static boolean isStored(KeyValues stored, Map<String, String> desired) {
+        return desired.entrySet().stream()
                 .allMatch(
                         each ->
                                 each.getValue()
-                                        .equals(seen.values().getOrDefault(each.getKey(), "")));
+                                        .equals(stored.values().getOrDefault(each.getKey(), "")));
     }
 
     /**
-     * @return the nodes whose certificate is about to end or has ended, with the days that are left
+     * Returns alarms for the nodes whose certificate expires soon or has expired, with the
+     * remaining days.
      */
     public static Map<Cause, Long> find(KeyValues shared, long nowMs) {
         Map<Cause, Long> found = new HashMap<>();
@@ -68,7 +73,7 @@ public final class Certificates {
                                 String node = key.substring(KEY.length());
                                 long leftMs = Long.parseLong(text) - nowMs;
                                 long days = Math.floorDiv(leftMs, TimeUnit.DAYS.toMillis(1));
-                                if (days < DAYS_MAX && days >= -OVER_DAYS_MAX) {
+                                if (days < DAYS_MAX && days >= -EXPIRED_DAYS_MAX) {
                                     long left = Math.max(0, days);
                                     found.put(new Cause(Kind.CERTIFICATE_ENDS, node), left);
                                     if (days < URGENT_DAYS_MAX) {

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-/** What is set for all consoles of the cluster, for one operator. Any thread. */
+/**
+ * Reads and changes the settings that all consoles of the cluster share, on behalf of one operator.
+ * Thread-safe.
+ */
 public final class ClusterSettings {
 
     public static final Action SEE_SETTINGS = Action.of("SEE_SETTINGS", Role.ADMINISTRATOR);
@@ -28,7 +31,10 @@ public final class ClusterSettings {
         this.shared = shared;
     }
 
-    /** What holds now, set or not; {@link Setting#HIDDEN} for a secret. */
+    /**
+     * Returns the effective value of every setting, with {@link Setting#HIDDEN} in place of a
+     * secret.
+     */
     public Map<Setting, String> read() {
         return context.read(
                 SEE_SETTINGS,
@@ -36,7 +42,7 @@ public final class ClusterSettings {
                     KeyValues now = shared.now();
                     Map<Setting, String> all = new EnumMap<>(Setting.class);
                     for (Setting setting : Setting.values()) {
-                        all.put(setting, setting.shown(setting.in(now)));
+                        all.put(setting, setting.displayValue(setting.in(now)));
                     }
                     return all;
                 });
@@ -58,18 +64,18 @@ public final class ClusterSettings {
     }
 
     /**
-     * Changes some of them, for all nodes.
+     * Changes settings for all nodes.
      *
-     * @param seen what they were when the operator looked
-     * @param wanted what they shall be; an empty text: as before they were ever set
-     * @throws ManagementException INVALID when one cannot be that, CONFLICT when somebody else has
-     *     changed one of them since
+     * @param expected the values that the operator last saw
+     * @param desired the new values; an empty string restores the default
+     * @throws ManagementException INVALID if a value is invalid, CONFLICT if another user has
+     *     changed one of the settings since
      */
-    public void change(Map<Setting, String> seen, Map<Setting, String> wanted) {
+    public void change(Map<Setting, String> expected, Map<Setting, String> desired) {
         Map<Setting, String> changes = new EnumMap<>(Setting.class);
-        wanted.forEach(
+        desired.forEach(
                 (setting, text) -> {
-                    if (!text.equals(seen.get(setting))) {
+                    if (!text.equals(expected.get(setting))) {
                         changes.put(setting, setting.declaration().normalize(text));
                     }
                 });
@@ -81,7 +87,7 @@ public final class ClusterSettings {
                         recorded(changes, (setting, text) -> text)),
                 () -> {
                     changes.forEach(Setting::check);
-                    shared.change(now -> put(now, seen, changes));
+                    shared.change(now -> put(now, expected, changes));
                 });
     }
 
@@ -91,20 +97,20 @@ public final class ClusterSettings {
                 .map(
                         change ->
                                 change.getKey()
-                                        .recorded(text.apply(change.getKey(), change.getValue())))
+                                        .auditValue(text.apply(change.getKey(), change.getValue())))
                 .collect(Collectors.joining(" "));
     }
 
     private static Map<String, String> put(
-            KeyValues now, Map<Setting, String> seen, Map<Setting, String> changes) {
+            KeyValues now, Map<Setting, String> expected, Map<Setting, String> changes) {
         return changes.entrySet().stream()
                 .collect(
                         Collectors.toMap(
                                 change -> change.getKey().key(),
                                 change -> {
                                     Setting setting = change.getKey();
-                                    String text = setting.shown(setting.in(now));
-                                    if (!text.equals(seen.getOrDefault(setting, text))) {
+                                    String text = setting.displayValue(setting.in(now));
+                                    if (!text.equals(expected.getOrDefault(setting, text))) {
                                         throw Rejection.MODIFIED.exception(setting + "=" + text);
                                     }
                                     return change.getValue();

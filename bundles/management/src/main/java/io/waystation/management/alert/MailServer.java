@@ -26,21 +26,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Mails what it is told. It encrypts where the server offers that, and sends a password in no other
- * way. Any thread; waits for the server.
+ * Sends alarm notifications by email. It uses TLS if the server offers it, and never sends a
+ * password without TLS. Thread-safe; blocks until the server responds.
  *
- * @param uri of smtp or smtps
- * @param user empty: the server does not ask
- * @param trust see {@link RelayTrust#of}; empty: the Java runtime's certificate authorities
+ * @param uri the server's address, with the scheme {@code smtp} or {@code smtps}
+ * @param user the login name; empty if the server requires no authentication
+ * @param trust see {@link RelayTrust#of}; empty to use the Java runtime's certificate authorities
  */
 record MailServer(URI uri, String user, String password, String from, String to, String trust)
         implements AlarmReceiver {
 
     static final List<String> SCHEMES = List.of("smtp", "smtps");
 
-    private static final String WAIT_MS_MAX = Long.toString(TimeUnit.SECONDS.toMillis(10));
+    private static final String TIMEOUT_MS = Long.toString(TimeUnit.SECONDS.toMillis(10));
 
-    /** Nobody, while there is no server or no recipient. */
+    /** Returns the configured receiver, or empty if no server or no recipient is set. */
     static Optional<AlarmReceiver> in(KeyValues settings) {
         String server = Setting.MAIL_SERVER.in(settings);
         String to = Setting.MAIL_TO.in(settings);
@@ -58,16 +58,17 @@ record MailServer(URI uri, String user, String password, String from, String to,
     }
 
     /**
-     * @param addresses between commas
-     * @throws ManagementException INVALID when there is none, or one that cannot be
+     * Parses a comma-separated list of email addresses.
+     *
+     * @throws ManagementException INVALID if the list is empty or an address is malformed
      */
-    static InternetAddress[] people(String addresses) {
+    static InternetAddress[] parseAddresses(String addresses) {
         try {
-            InternetAddress[] people = InternetAddress.parse(addresses);
-            if (people.length > 0) {
-                return people;
+            InternetAddress[] parsed = InternetAddress.parse(addresses);
+            if (parsed.length > 0) {
+                return parsed;
             }
-            throw new AddressException("nobody");
+            throw new AddressException("no address");
         } catch (AddressException e) {
             throw new ManagementException(
                     Reason.INVALID,
@@ -77,8 +78,8 @@ record MailServer(URI uri, String user, String password, String from, String to,
     }
 
     @Override
-    public void tell(Map<String, ?> facts) {
-        // The library looks for its parts by the thread's class loader.
+    public void send(Map<String, ?> facts) {
+        // The mail library loads its providers through the thread's context class loader.
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(MailServer.class.getClassLoader());
@@ -123,7 +124,7 @@ record MailServer(URI uri, String user, String password, String from, String to,
         options.put(prefix + ".starttls.required", Boolean.toString(!user.isEmpty()));
         options.put(prefix + ".ssl.checkserveridentity", "true");
         for (String wait : List.of("connectiontimeout", "timeout", "writetimeout")) {
-            options.put(prefix + "." + wait, WAIT_MS_MAX);
+            options.put(prefix + "." + wait, TIMEOUT_MS);
         }
         if (!trust.isEmpty()) {
             RelayTrust relay = RelayTrust.of(trust);
@@ -138,10 +139,10 @@ record MailServer(URI uri, String user, String password, String from, String to,
     }
 
     private Message message(Session session, Map<String, ?> facts) throws MessagingException {
-        InternetAddress[] people = people(to);
+        InternetAddress[] parsed = parseAddresses(to);
         MimeMessage message = new MimeMessage(session);
-        message.setFrom(from.isEmpty() ? people[0] : people(from)[0]);
-        message.setRecipients(Message.RecipientType.TO, people);
+        message.setFrom(from.isEmpty() ? parsed[0] : parseAddresses(from)[0]);
+        message.setRecipients(Message.RecipientType.TO, parsed);
         message.setSubject(String.valueOf(facts.get("text")), StandardCharsets.UTF_8.name());
         message.setText(
                 facts.entrySet().stream()
@@ -152,7 +153,7 @@ record MailServer(URI uri, String user, String password, String from, String to,
         return message;
     }
 
-    /** Without the password. */
+    /** Returns the scheme and host only, so that the password is never logged. */
     @Override
     public String toString() {
         return uri.getScheme() + "://" + uri.getHost();

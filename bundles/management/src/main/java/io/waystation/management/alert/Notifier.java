@@ -18,9 +18,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Tells somebody when an alarm begins and when it is over: of the nodes that reach each other one
- * does. What could not be told is told the next time, if it is still so. One thread; waits for
- * nobody.
+ * Sends a notification when an alarm is raised or cleared. Among the nodes that can reach each
+ * other, only one sends. A failed notification is retried at the next check if it still applies.
+ * Called from one thread; does not block.
  */
 public final class Notifier {
 
@@ -28,27 +28,32 @@ public final class Notifier {
 
     private final String node;
     private final Supplier<Optional<AlarmReceiver>> receiver;
-    private final BooleanSupplier isTeller;
+    private final BooleanSupplier isSender;
     private final AtomicBoolean isBusy = new AtomicBoolean();
 
-    /** Of whoever is busy. */
-    private final Map<Cause, Alarm> told = new HashMap<>();
+    /** The alarms already reported. Accessed only by the thread that has set {@code isBusy}. */
+    private final Map<Cause, Alarm> notified = new HashMap<>();
 
     /**
-     * @param receiver as it is set now
-     * @param isTeller whether it is this node that tells; the others assume that it is told
+     * Creates a notifier for one type of receiver.
+     *
+     * @param receiver supplies the currently configured receiver
+     * @param isSender whether this node sends the notifications; the other nodes assume that they
+     *     were sent
      */
     public Notifier(
-            String node, Supplier<Optional<AlarmReceiver>> receiver, BooleanSupplier isTeller) {
+            String node, Supplier<Optional<AlarmReceiver>> receiver, BooleanSupplier isSender) {
         this.node = node;
         this.receiver = receiver;
-        this.isTeller = isTeller;
+        this.isSender = isSender;
     }
 
     /**
-     * @param alarms all that there are now
+     * Starts sending notifications for the alarms that have changed, unless a send is in progress.
+     *
+     * @param alarms all active alarms
      */
-    public void look(List<Alarm> alarms) {
+    public void update(List<Alarm> alarms) {
         receiver.get()
                 .filter(set -> isBusy.compareAndSet(false, true))
                 .ifPresent(
@@ -56,28 +61,28 @@ public final class Notifier {
                             Thread unused =
                                     Thread.ofVirtual()
                                             .name("alarms")
-                                            .start(() -> tell(set, alarms));
+                                            .start(() -> sendChanges(set, alarms));
                         });
     }
 
-    private void tell(AlarmReceiver to, List<Alarm> alarms) {
+    private void sendChanges(AlarmReceiver to, List<Alarm> alarms) {
         try {
             Map<Cause, Alarm> now =
                     alarms.stream().collect(Collectors.toMap(Alarm::cause, alarm -> alarm));
-            if (!isTeller.getAsBoolean()) {
-                told.clear();
-                told.putAll(now);
+            if (!isSender.getAsBoolean()) {
+                notified.clear();
+                notified.putAll(now);
             }
             for (Alarm alarm : alarms) {
-                if (!told.containsKey(alarm.cause())) {
-                    to.tell(facts("begun", alarm));
-                    told.put(alarm.cause(), alarm);
+                if (!notified.containsKey(alarm.cause())) {
+                    to.send(facts("begun", alarm));
+                    notified.put(alarm.cause(), alarm);
                 }
             }
-            for (Alarm alarm : List.copyOf(told.values())) {
+            for (Alarm alarm : List.copyOf(notified.values())) {
                 if (!now.containsKey(alarm.cause())) {
-                    to.tell(facts("over", alarm));
-                    told.remove(alarm.cause());
+                    to.send(facts("over", alarm));
+                    notified.remove(alarm.cause());
                 }
             }
         } catch (ManagementException e) {

@@ -7,14 +7,17 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 
-/** Of somebody else's server, as an operator writes it. Stateless. */
+/** Parses the URL of an external server that an operator has entered. Stateless. */
 final class ServerAddress {
 
     private ServerAddress() {}
 
     /**
-     * @param schemes that it may have
-     * @throws ManagementException INVALID when it is no such address
+     * Parses and validates a URL.
+     *
+     * @param schemes the permitted schemes
+     * @throws ManagementException INVALID if the text is not a URL with a host and a permitted
+     *     scheme
      */
     static URI of(String text, List<String> schemes) {
         try {
@@ -29,7 +32,10 @@ final class ServerAddress {
         }
     }
 
-    /** Without what may be secret in it; also of what is no address. */
+    /**
+     * Returns only the host, because the rest of a URL may be secret. Does not throw if the text is
+     * malformed.
+     */
     static String host(String text) {
         try {
             return String.valueOf(new URI(text).getHost());

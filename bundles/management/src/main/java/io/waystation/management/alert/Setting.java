@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * The settings that all consoles share. A constant's name is its stored key and its name in the
  * API.
  */
-@SuppressWarnings("ImmutableEnumChecker") // declarations and validators are immutable
+@SuppressWarnings("ImmutableEnumChecker") // Declarations and validators are immutable.
 public enum Setting {
     DISK_PERCENT(new Whole(1, 100), 90, "Disk usage at which an alarm is raised."),
     LAG_MIB(
@@ -58,27 +58,25 @@ public enum Setting {
     MAIL_PASSWORD(Kind.SECRET, "Password for the mail server."),
     MAIL_FROM(
             Kind.TEXT,
-            text -> MailServer.people(text),
+            text -> MailServer.parseAddresses(text),
             "Sender of alarm mail. If empty, the first recipient is used."),
     MAIL_TO(
             Kind.TEXT,
-            text -> MailServer.people(text),
+            text -> MailServer.parseAddresses(text),
             "Recipients of alarm mail, separated by commas.");
 
-    /** What is shown of a secret that is set. */
+    /** The placeholder that is displayed for a secret that is set. */
     public static final String HIDDEN = "********";
 
     private static final String KEY = "setting.";
 
-    /** How it is shown and checked. */
+    /** Determines how a value is displayed and validated. */
     public enum Kind {
         NUMBER,
         TEXT,
-        /**
-         * What comes behind the host is shown to whoever may change it, and not in the audit log.
-         */
+        /** A URL. Administrators see all of it, but the audit log records only its host. */
         ADDRESS,
-        /** Never shown again. */
+        /** A secret, which is never displayed after it has been set. */
         SECRET
     }
 
@@ -137,18 +135,22 @@ public enum Setting {
         return Long.parseLong(in(shared));
     }
 
-    /** What an operator sees of it. */
-    String shown(String text) {
+    /** Returns the value as displayed to an operator, with a secret masked. */
+    String displayValue(String text) {
         return kind == Kind.SECRET && !text.isEmpty() ? HIDDEN : text;
     }
 
-    /** What the audit log has of it. */
-    String recorded(String text) {
-        return name() + "=" + (kind == Kind.ADDRESS ? ServerAddress.host(text) : shown(text));
+    /** Returns the value as recorded in the audit log, without secret parts. */
+    String auditValue(String text) {
+        return name()
+                + "="
+                + (kind == Kind.ADDRESS ? ServerAddress.host(text) : displayValue(text));
     }
 
     /**
-     * @param text empty: it is no longer set
+     * Validates a value.
+     *
+     * @param text the value; empty resets the setting to its default
      * @throws ManagementException INVALID if the value is invalid
      */
     void check(String text) {

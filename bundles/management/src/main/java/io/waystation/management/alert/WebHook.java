@@ -25,22 +25,23 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Posts alarms to a chat service or another web server. Thread-safe; blocks until the response.
+ * Posts alarms to a chat service or another web server. Thread-safe; blocks until the response
+ * arrives.
  *
- * @param uri http or https; its path and query may be secret
- * @param secret signs requests where the format supports it; empty for none
+ * @param uri an HTTP or HTTPS URL; its path and query may be secret
+ * @param secret the key that signs requests if the format supports it; empty for none
  */
 record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmReceiver {
 
     static final List<String> SCHEMES = List.of("https", "http");
 
     private static final int TIMEOUT_SECONDS = 10;
-    private static final int STATUSES_OF_A_KIND = 100;
+    private static final int STATUS_CLASS_SIZE = 100;
     private static final int SUCCESS = 2;
     private static final int RESPONSE_BYTES_MAX = 4_096;
     private static final int QUOTED_CHARS_MAX = 300;
 
-    /** Nobody, while there is no address. */
+    /** Returns the configured webhook, or empty if no URL is set. */
     static Optional<AlarmReceiver> in(KeyValues settings) {
         String address = Setting.WEB_HOOK.in(settings);
         if (address.isEmpty()) {
@@ -63,10 +64,10 @@ record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmRec
      * @throws ManagementException FAILED if the status or the body of the response reports an error
      */
     @Override
-    public void tell(Map<String, ?> facts) {
+    public void send(Map<String, ?> facts) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         int status = post(format.request(uri, secret, facts, Instant.now()), body);
-        if (status / STATUSES_OF_A_KIND != SUCCESS) {
+        if (status / STATUS_CLASS_SIZE != SUCCESS) {
             throw new ManagementException(
                     Reason.FAILED, host() + " responded with status " + status);
         }
@@ -79,7 +80,10 @@ record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmRec
         }
     }
 
-    /** Returns the status, and keeps the beginning of the response's body. */
+    /**
+     * Posts the request, copies the start of the response body to {@code body}, and returns the
+     * HTTP status.
+     */
     private int post(WebHookFormat.Request message, ByteArrayOutputStream body) {
         HttpRequest request =
                 HttpRequest.newBuilder(message.uri())
@@ -121,7 +125,7 @@ record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmRec
         }
     }
 
-    /** Omits the secrets. */
+    /** Returns the format and host only, because the rest may be secret. */
     @Override
     public String toString() {
         return format + " at " + host();

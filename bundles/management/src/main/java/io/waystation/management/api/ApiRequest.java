@@ -5,8 +5,8 @@ import java.util.Map;
 /**
  * An HTTP request without its body and credentials.
  *
- * @param path decoded, relative to {@code /api/v1}
- * @param query decoded parameters
- * @param address of the client
+ * @param path the decoded path, relative to {@code /api/v1}
+ * @param query the decoded query parameters
+ * @param address the client's address
  */
 public record ApiRequest(String method, String path, Map<String, String> query, String address) {}

@@ -36,7 +36,10 @@ import java.util.stream.Stream;
 record Binder(boolean isLenient) {
     private static final int NUMBER_CHARS_MAX = 40;
 
-    /** Ignoring one of these would apply a change that the caller wanted to preview. */
+    /**
+     * Matches misspellings of the {@code preview} field. Ignoring such a field would apply a change
+     * that the caller wanted to preview.
+     */
     private static final Pattern MISSPELT_PREVIEW =
             Pattern.compile(
                     "(?i)(is)?.?pre.?view.?(only)?|p[reviw]{4,7}|pr.view|prev.ew|previ.w|previe.|dry.?run");

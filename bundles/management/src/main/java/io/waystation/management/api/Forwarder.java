@@ -23,13 +23,16 @@ import java.util.Map;
 final class Forwarder {
     static final String PARAMETER = "onNode";
 
-    /** As Base64, this fits into one message between nodes. */
+    /**
+     * Maximum size of a forwarded body, chosen so that its Base64 encoding fits into one message
+     * between nodes.
+     */
     private static final int BODY_BYTES_MAX = 10 << 20;
 
     private static final NodeCall<Request, Response> CALL =
             new NodeCall<>("api.forward", Request.class, Response.class, Duration.ofMinutes(5));
 
-    /** The body is in Base64, as is that of the response. */
+    /** A forwarded request. Request and response bodies are Base64-encoded. */
     record Request(String user, Role role, ApiRequest head, String body) {}
 
     record Response(int status, Map<String, String> headers, String body) {}

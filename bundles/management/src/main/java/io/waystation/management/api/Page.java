@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** The part of a list that a request selects; by default all of it. */
+/** The range of a list that a request selects. The default is the entire list. */
 record Page(int offset, int limit) {
     static final List<String> PARAMETERS = List.of("offset", "limit");
     static final String TOTAL_HEADER = "X-Total-Count";

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * A parsed {@link Endpoint}.
  *
  * @param verb the HTTP method
- * @param segments of the path; a variable is in braces
+ * @param segments the path segments; a variable is enclosed in braces
  */
 record Route(String verb, List<String> segments, Endpoint endpoint, Method method) {
     static final String BINARY = "application/octet-stream";
@@ -52,7 +52,10 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
         return String.join("/", segments);
     }
 
-    /** Identifies the requests that match. Literal segments sort before variables. */
+    /**
+     * Returns a key that is equal for routes that match the same requests. Literal segments sort
+     * before variables.
+     */
     String pattern() {
         return path().replaceAll("\\{\\w+}", "{}") + " " + verb;
     }
@@ -107,7 +110,10 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
         return isGet() || verb.equals("DELETE") || wholeBody().isPresent();
     }
 
-    /** A method that has its own paging parameters is not paged again. */
+    /**
+     * Returns whether the router pages the result. It does not page a method that has its own
+     * paging parameters.
+     */
     boolean isPageable() {
         return isGet()
                 && method.getReturnType() == List.class
@@ -174,7 +180,10 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
         return arguments.toArray();
     }
 
-    /** Arguments in the wrong place are an error: an overlooked filter could select everything. */
+    /**
+     * Returns the query or the JSON body, whichever holds the route's fields. A strict route
+     * rejects fields in the other place, because an ignored filter could select everything.
+     */
     private JsonNode fieldSource(Binder binder, JsonNode query, byte[] body) {
         if (binder.isLenient()) {
             return hasFieldsInQuery() || fields().isEmpty() ? query : Json.parseObject(body);

@@ -45,7 +45,9 @@ final class SessionTokens {
     }
 
     /**
-     * @throws ManagementException NOT_SIGNED_IN when there is no such token (any more)
+     * Returns the token's user and resets the token's idle time.
+     *
+     * @throws ManagementException NOT_SIGNED_IN if the token is unknown or has expired
      */
     Operator operator(String token) {
         synchronized (entries) {

@@ -1,6 +1,6 @@
 package io.waystation.management.audit;
 
-/** What is to be written into the audit log; see {@link AuditRecord} for the fields. */
+/** An event to append to the audit log. {@link AuditRecord} describes the fields. */
 public record AuditEntry(
         long atMs,
         String who,
@@ -11,19 +11,22 @@ public record AuditEntry(
         String after,
         String result) {
 
-    /** Longer texts are cut: the log is bounded by its number of records. */
+    /**
+     * Maximum length of a field. Longer values are truncated, because the log limits only its
+     * number of records.
+     */
     private static final int CHARS_MAX = 4_000;
 
     public AuditEntry {
-        who = cut(who);
-        from = cut(from);
-        target = cut(target);
-        before = cut(before);
-        after = cut(after);
-        result = cut(result);
+        who = truncate(who);
+        from = truncate(from);
+        target = truncate(target);
+        before = truncate(before);
+        after = truncate(after);
+        result = truncate(result);
     }
 
-    private static String cut(String text) {
+    private static String truncate(String text) {
         return text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX - 1) + "…";
     }
 }

@@ -19,20 +19,26 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Gives the other nodes copies of this one's audit log, and keeps copies of theirs: a node offers
- * its log, another says from where on it wants it, and gets a page. Any thread; works on the
- * executor that it is given.
+ * Replicates audit logs between nodes. Each node advertises the last record number of its own log;
+ * a peer that is behind requests records from a given number and receives one page. Thread-safe;
+ * incoming messages are processed on the given executor.
  */
 public final class AuditExchange implements ChannelListener, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditExchange.class);
     private static final String CHANNEL = "audit";
 
-    /** Longest texts, three bytes a character: 8 MiB. */
+    /**
+     * Records per message. With maximum-length fields at three bytes per character, a page takes 8
+     * MiB.
+     */
     private static final int PAGE = 100;
 
-    /** Of what others say; more is left out, since it is offered again. */
-    private static final int WAITING_MAX = 16;
+    /**
+     * Maximum number of queued incoming messages. Further ones are dropped, which is safe because
+     * offers are repeated.
+     */
+    private static final int QUEUED_MAX = 16;
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -40,15 +46,16 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
     private final AuditStore store;
     private final Executor executor;
     private final NodeChannel channel;
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicInteger queued = new AtomicInteger();
     private volatile boolean isClosed;
 
     /**
-     * What nodes tell each other.
+     * An offer of, or a request for, audit records.
      *
-     * @param number of the last record that there is; or, with {@code isWanted}, of the first that
-     *     is wanted
-     * @param records of the log, when they were wanted
+     * @param number in an offer, the number of the log's last record; in a request, that of the
+     *     first record requested
+     * @param isWanted whether the message is a request
+     * @param records the requested records; empty unless the offer responds to a request
      */
     record Message(String log, long number, boolean isWanted, List<AuditRecord> records) {}
 
@@ -59,7 +66,7 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
         channel = transport.open(CHANNEL, this);
     }
 
-    /** To be called again and again. */
+    /** Advertises this node's log to all connected nodes. Must be called periodically. */
     public void offer() {
         store.last(store.own())
                 .ifPresent(
@@ -80,36 +87,36 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
 
     @Override
     public void received(NodeId from, ByteBuffer message) {
-        if (waiting.incrementAndGet() > WAITING_MAX) {
-            waiting.decrementAndGet();
+        if (queued.incrementAndGet() > QUEUED_MAX) {
+            queued.decrementAndGet();
             return;
         }
         byte[] bytes = new byte[message.remaining()];
         message.get(bytes);
         executor.execute(
                 () -> {
-                    waiting.decrementAndGet();
+                    queued.decrementAndGet();
                     if (!isClosed) {
-                        answer(from, bytes);
+                        handle(from, bytes);
                     }
                 });
     }
 
-    private void answer(NodeId from, byte[] bytes) {
+    private void handle(NodeId from, byte[] bytes) {
         try {
             Message message = JSON.readValue(bytes, Message.class);
             if (message.isWanted()) {
                 long last = store.last(store.own()).map(AuditRecord::number).orElse(0L);
                 offer(from, last, store.ownFrom(message.number(), PAGE));
             } else {
-                take(from, message);
+                handleOffer(from, message);
             }
         } catch (IOException | ManagementException e) {
             LOG.warn("Failed to copy the audit log of node {}: {}", from, e.getMessage());
         }
     }
 
-    private void take(NodeId from, Message offered) {
+    private void handleOffer(NodeId from, Message offered) {
         boolean isOfSender =
                 offered.log().startsWith(from + "#")
                         && offered.records().stream().allMatch(r -> r.log().equals(offered.log()));
@@ -120,15 +127,15 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
         if (!offered.records().isEmpty()) {
             store.copy(offered.records());
         }
-        long here = store.last(offered.log()).map(AuditRecord::number).orElse(0L);
-        if (here < offered.number()) {
-            send(from, new Message(offered.log(), here + 1, true, List.of()));
+        long lastCopied = store.last(offered.log()).map(AuditRecord::number).orElse(0L);
+        if (lastCopied < offered.number()) {
+            send(from, new Message(offered.log(), lastCopied + 1, true, List.of()));
         }
     }
 
     private void send(NodeId to, Message message) {
         try {
-            // What is not taken now is offered again.
+            // If the send fails, the next periodic offer restarts the exchange.
             boolean unused = channel.send(to, ByteBuffer.wrap(JSON.writeValueAsBytes(message)));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
@@ -137,10 +144,10 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
 
     @Override
     public void disconnected(NodeId peer) {
-        // It asks again from where it is.
+        // No state is kept per peer. After reconnecting, it requests the records that it lacks.
     }
 
-    /** What still waits is not looked at any more. */
+    /** Closes the channel and discards the messages that are still queued. */
     @Override
     public void close() {
         isClosed = true;

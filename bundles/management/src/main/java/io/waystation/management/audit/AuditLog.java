@@ -4,14 +4,14 @@ import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
 import io.waystation.management.Role;
-import io.waystation.management.audit.AuditStore.Place;
+import io.waystation.management.audit.AuditStore.Cursor;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Who did what, at any node of the cluster, for one operator. Any thread. */
+/** Queries the audit logs of all nodes of the cluster on behalf of one operator. Thread-safe. */
 public final class AuditLog {
 
     public static final Action SEE_AUDIT = Action.of("SEE_AUDIT", Role.ADMINISTRATOR);
@@ -28,49 +28,48 @@ public final class AuditLog {
     }
 
     /**
-     * The newest records up to a time.
+     * Returns a page of matching records, newest first.
      *
-     * @param words each must occur in who, action or target; blank: all records
-     * @param untilMs since 1970; {@code Long.MAX_VALUE} for the newest of all
-     * @param skip so many of them are left out first: what was on the pages before
+     * @param words search words, each of which must occur in the user, action or target; blank
+     *     matches all records
+     * @param untilMs the latest time to include, in epoch milliseconds; {@code Long.MAX_VALUE} for
+     *     no limit
+     * @param skip the number of matching records to skip
      */
     public List<AuditRecord> list(String words, long untilMs, int skip, int max) {
         return list(words, untilMs, AuditOrder.NEWEST_FIRST, skip, max);
     }
 
-    /** Returns a page of the same records in another order. */
+    /** Returns a page of matching records in the given order. */
     public List<AuditRecord> list(String words, long untilMs, AuditOrder order, int skip, int max) {
         return context.read(
-                SEE_AUDIT, () -> store.find(split(words), Place.upTo(untilMs), order, skip, max));
+                SEE_AUDIT, () -> store.find(split(words), Cursor.upTo(untilMs), order, skip, max));
     }
 
     private static List<String> split(String words) {
         return Arrays.stream(words.strip().split("\\s+")).filter(w -> !w.isEmpty()).toList();
     }
 
-    /**
-     * Hands out all records that {@link #list} finds, the newest first; that this was done is
-     * recorded.
-     */
+    /** Passes all matching records to the reader, newest first. The export itself is audited. */
     public void export(String words, Consumer<AuditRecord> reader) {
         context.change(
                 EXPORT_AUDIT,
                 new Change(words, "", ""),
                 () -> {
                     List<String> each = split(words);
-                    List<AuditRecord> page = store.find(each, Place.NEWEST, 0, PAGE);
+                    List<AuditRecord> page = store.find(each, Cursor.NEWEST, 0, PAGE);
                     while (!page.isEmpty()) {
                         page.forEach(reader);
-                        page = store.find(each, Place.behind(page.getLast()), 0, PAGE);
+                        page = store.find(each, Cursor.behind(page.getLast()), 0, PAGE);
                     }
                 });
     }
 
     /**
-     * Follows the chain of each log from the newest record to the first.
+     * Verifies the hash chain of each log from the newest record to the oldest.
      *
-     * @return the newest record of a log that is not what was written, or behind which one is
-     *     missing; empty: all chains hold
+     * @return the newest record of a log that was altered or is next to a missing record, or empty
+     *     if all chains are intact
      */
     public Optional<AuditRecord> firstBroken() {
         return context.read(SEE_AUDIT, () -> firstBroken(store));

@@ -6,21 +6,22 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * One line of an audit log. Each node writes its own, and has copies of the others'.
+ * One record of an audit log. Each node writes its own log and keeps copies of the other nodes'
+ * logs.
  *
- * @param log the node that wrote it, and behind the last {@code #} which of its logs: one with a
- *     new disk begins another
- * @param number counts from 1 without holes
- * @param atMs when it was done, epoch milliseconds
- * @param who the account's name, or what was given as one
- * @param from the address from which it came
- * @param action what was done
- * @param target to what
- * @param before what it was before; empty where nothing was
- * @param after what was asked for
- * @param result {@code done}, or why not
- * @param previousHash the {@code hash} of the record before; empty for the first
- * @param hash of everything else in the record, in hexadecimal
+ * @param log the log's name: the node id, {@code #} and a unique suffix. A node with a new disk
+ *     starts a new log
+ * @param number the sequence number, starting at 1 without gaps
+ * @param atMs the time of the action, in epoch milliseconds
+ * @param who the account name, or the name entered in a failed sign-in
+ * @param from the address from which the request came
+ * @param action the name of the action
+ * @param target the object of the action
+ * @param before the previous state; empty if there was none
+ * @param after the requested state
+ * @param result {@code done}, or the reason for the failure
+ * @param previousHash the {@code hash} of the preceding record; empty for the first
+ * @param hash the hash of all other fields, in hexadecimal
  */
 public record AuditRecord(
         String log,
@@ -36,7 +37,7 @@ public record AuditRecord(
         String previousHash,
         String hash) {
 
-    /** The record that follows {@code previousHash}. */
+    /** Creates a record that is chained to the record whose hash is {@code previousHash}. */
     static AuditRecord chained(String log, long number, AuditEntry entry, String previousHash) {
         return new AuditRecord(
                 log,
@@ -53,19 +54,19 @@ public record AuditRecord(
                 hash(log, number, entry, previousHash));
     }
 
-    /** Who wrote it. */
+    /** Returns the id of the node that wrote this record. */
     public String node() {
         return log.substring(0, log.lastIndexOf('#'));
     }
 
-    /** Whether it is the next one of the same log. */
+    /** Returns whether this record directly follows the given one in the same log. */
     boolean follows(AuditRecord earlier) {
         return log.equals(earlier.log)
                 && number == earlier.number + 1
                 && previousHash.equals(earlier.hash);
     }
 
-    /** Whether nothing in it was changed since it was written. */
+    /** Returns whether the record's hash matches its content. */
     boolean isGenuine() {
         AuditEntry entry = new AuditEntry(atMs, who, from, action, target, before, after, result);
         return hash.equals(hash(log, number, entry, previousHash));
@@ -87,7 +88,9 @@ public record AuditRecord(
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** With its length, so that nothing can move from one field into the next. */
+    /**
+     * Adds a field to the digest with a length prefix, so that field boundaries are unambiguous.
+     */
     private static void add(MessageDigest digest, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         digest.update((bytes.length + ":").getBytes(StandardCharsets.US_ASCII));

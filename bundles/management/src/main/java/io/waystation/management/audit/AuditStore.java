@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The audit log of this node, and copies of those of other nodes. Every record is in the file when
- * its method returns. Any thread.
+ * Stores this node's audit log and copies of the other nodes' logs. A record has been written to
+ * the database file when the method that adds it returns. Thread-safe.
  */
 public final class AuditStore {
 
@@ -40,38 +40,46 @@ public final class AuditStore {
                     """,
                     "create table if not exists audit_own (log varchar(100) primary key)");
 
-    /** How often a record is chained anew because another came in between. */
-    private static final int APPEND_TRIES_MAX = 100;
+    /**
+     * Maximum number of attempts to append a record when concurrent appends take its sequence
+     * number.
+     */
+    private static final int APPEND_ATTEMPTS_MAX = 100;
 
     private final H2Database database;
     private final String own;
     private final int recordsMax;
 
     /**
-     * Where a log begins whose first records were let go.
+     * The first retained record of a log whose older records were deleted.
      *
-     * @param previousHash of the record before, which is gone
+     * @param previousHash the hash of the deleted record that preceded it
      */
     record Start(long number, String previousHash) {}
 
-    /** Behind which record of all logs, from the newest to the oldest, a page begins. */
-    record Place(long atMs, String log, long number) {
-        static final Place NEWEST = upTo(Long.MAX_VALUE);
+    /**
+     * A paging cursor over all logs, newest first. The page starts after the record that it
+     * identifies.
+     */
+    record Cursor(long atMs, String log, long number) {
+        static final Cursor NEWEST = upTo(Long.MAX_VALUE);
 
-        static Place upTo(long atMs) {
-            return new Place(atMs, "", 0);
+        static Cursor upTo(long atMs) {
+            return new Cursor(atMs, "", 0);
         }
 
-        static Place behind(AuditRecord record) {
-            return new Place(record.atMs(), record.log(), record.number());
+        static Cursor behind(AuditRecord record) {
+            return new Cursor(record.atMs(), record.log(), record.number());
         }
     }
 
     /**
-     * @param database with the {@link #SCHEMA}
-     * @param node whose own log it is
-     * @param recordsMax with more than these, the oldest of a log are let go, an eighth of them at
-     *     once
+     * Opens the store, and creates this node's log if there is none.
+     *
+     * @param database a database with the {@link #SCHEMA}
+     * @param node the id of this node
+     * @param recordsMax the number of records to retain per log; older ones are deleted in batches
+     *     of an eighth of this number
      */
     public AuditStore(H2Database database, String node, int recordsMax) {
         this.database = database;
@@ -84,7 +92,10 @@ public final class AuditStore {
                         .orElseGet(() -> begin(prefix));
     }
 
-    /** A node with a new disk does not go on where its old log ended, which others have. */
+    /**
+     * Creates a log with a unique name, so that a node with a new disk does not collide with the
+     * copies of its old log on other nodes.
+     */
     private String begin(String prefix) {
         String log = prefix + UUID.randomUUID().toString().substring(0, 8);
         try {
@@ -95,21 +106,24 @@ public final class AuditStore {
         }
     }
 
-    /** Name of the log of this node. */
+    /** Returns the name of this node's log. */
     public String own() {
         return own;
     }
 
-    /** Whoever takes the next number first has it; the other chains its record behind that one. */
+    /**
+     * Appends an entry to this node's log. If a concurrent append takes the next sequence number
+     * first, this one retries with the following number.
+     */
     public void append(AuditEntry entry) {
-        for (int i = 0; i < APPEND_TRIES_MAX; i++) {
+        for (int i = 0; i < APPEND_ATTEMPTS_MAX; i++) {
             AuditRecord last = last(own).orElse(null);
             AuditRecord next =
                     last == null
                             ? AuditRecord.chained(own, 1, entry, "")
                             : AuditRecord.chained(own, last.number() + 1, entry, last.hash());
             if (insert(next)) {
-                letGoBefore(own, next.number() - recordsMax + 1);
+                trimBefore(own, next.number() - recordsMax + 1);
                 return;
             }
         }
@@ -117,12 +131,12 @@ public final class AuditStore {
     }
 
     /**
-     * Keeps what another node has written. Where it let go some before they could be copied, they
-     * are missing here. What is here already stays as it is.
+     * Stores records of another node's log. Records that are already stored are skipped. Records
+     * that the other node deleted before they were copied leave a gap.
      *
-     * @param records one behind the other, of one log
-     * @throws ManagementException INVALID when they are not what was written, or contradict what
-     *     was copied before
+     * @param records consecutive records of one log
+     * @throws ManagementException INVALID if a record was altered or does not chain to the records
+     *     copied earlier
      */
     void copy(List<AuditRecord> records) {
         AuditRecord last = last(records.getFirst().log()).orElse(null);
@@ -140,7 +154,7 @@ public final class AuditStore {
                         Reason.INVALID,
                         "Record " + record.number() + " of " + record.log() + " was changed");
             }
-            letGoBefore(record.log(), record.number() - recordsMax + 1);
+            trimBefore(record.log(), record.number() - recordsMax + 1);
             last = record;
         }
     }
@@ -149,9 +163,9 @@ public final class AuditStore {
         return before(log, Long.MAX_VALUE, 1).stream().findFirst();
     }
 
-    /** Names of all logs that are here. */
+    /** Returns the names of all stored logs. */
     List<String> logs() {
-        // One after the other by the index: the records are a million.
+        // Seek from one name to the next through the index, to avoid scanning a million records.
         List<String> logs = new ArrayList<>();
         Optional<String> next = logAfter("");
         while (next.isPresent()) {
@@ -171,7 +185,7 @@ public final class AuditStore {
                 .findFirst();
     }
 
-    /** The records of a log before a number, the newest first. */
+    /** Returns the records of a log that precede the given number, newest first. */
     List<AuditRecord> before(String log, long number, int max) {
         return database.query(
                 "select * from audit_record where log = ? and number < ?"
@@ -182,7 +196,7 @@ public final class AuditStore {
                 max);
     }
 
-    /** The records of the node's own log from a number on, the oldest first. */
+    /** Returns the records of this node's log from the given number on, oldest first. */
     List<AuditRecord> ownFrom(long number, int max) {
         long first = Math.max(number, start(own).map(Start::number).orElse(1L));
         return before(own, first + max, max).reversed().stream()
@@ -191,16 +205,17 @@ public final class AuditStore {
     }
 
     /**
-     * The newest records of all logs behind a place.
+     * Returns the matching records of all logs that follow the cursor, newest first.
      *
-     * @param words each must occur in who, action or target, in any case; empty: all records
-     * @param skip so many of them are left out first
+     * @param words search words, each of which must occur in the user, action or target, ignoring
+     *     case; empty matches all records
+     * @param skip the number of matching records to skip
      */
-    List<AuditRecord> find(List<String> words, Place behind, int skip, int max) {
+    List<AuditRecord> find(List<String> words, Cursor behind, int skip, int max) {
         return find(words, behind, AuditOrder.NEWEST_FIRST, skip, max);
     }
 
-    List<AuditRecord> find(List<String> words, Place behind, AuditOrder order, int skip, int max) {
+    List<AuditRecord> find(List<String> words, Cursor behind, AuditOrder order, int skip, int max) {
         StringBuilder sql =
                 new StringBuilder(
                         "select * from audit_record where at_ms <= ? and (at_ms < ? or log > ? or"
@@ -223,7 +238,7 @@ public final class AuditStore {
         return database.query(sql.toString(), AuditStore::record, values.toArray());
     }
 
-    /** Where a log begins; empty: with its first record. */
+    /** Returns the first retained position of a log, or empty if the log starts at record 1. */
     Optional<Start> start(String log) {
         return database
                 .query(
@@ -247,8 +262,11 @@ public final class AuditStore {
         }
     }
 
-    /** Many at once, so that it is done seldom; the chain then begins behind them. */
-    private void letGoBefore(String log, long number) {
+    /**
+     * Deletes the records before the given number and stores the new start of the chain. To batch
+     * deletions, it acts only at multiples of an eighth of the record limit.
+     */
+    private void trimBefore(String log, long number) {
         if (number <= 1 || number % Math.max(1, recordsMax / 8) != 0) {
             return;
         }
@@ -262,7 +280,7 @@ public final class AuditStore {
                                                     + " where log = ? and number = ?",
                                             log,
                                             number);
-                            PreparedStatement letGo =
+                            PreparedStatement delete =
                                     H2Database.prepare(
                                             connection,
                                             "delete from audit_record where log = ?"
@@ -270,7 +288,7 @@ public final class AuditStore {
                                             log,
                                             number)) {
                         begin.executeUpdate();
-                        letGo.executeUpdate();
+                        delete.executeUpdate();
                     }
                 });
     }

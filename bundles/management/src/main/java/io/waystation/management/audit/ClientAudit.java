@@ -66,7 +66,10 @@ public final class ClientAudit implements AutoCloseable {
     private int errors;
 
     /**
-     * @param openStore leads to {@link #attach}; called a minute after the first spooled entry
+     * Creates the queue.
+     *
+     * @param openStore opens the audit store, which then calls {@link #attach}; invoked a minute
+     *     after the first entry is spooled
      */
     public ClientAudit(Path dataDirectory, InstantSource clock, Runnable openStore) {
         spool = dataDirectory.resolve("client-audit.jsonl");
@@ -100,7 +103,10 @@ public final class ClientAudit implements AutoCloseable {
         }
     }
 
-    /** A client without permission must not be able to push older records out of the log. */
+    /**
+     * Rate-limits failed requests, so that an unauthorized client cannot push older records out of
+     * the log.
+     */
     private synchronized boolean admitError() {
         long minute = TimeUnit.MILLISECONDS.toMinutes(clock.millis());
         if (minute != errorMinute) {
@@ -116,7 +122,7 @@ public final class ClientAudit implements AutoCloseable {
         writer.execute(this::flush);
     }
 
-    /** Spools again, because the store is about to close. */
+    /** Switches back to the spool file. Called before the store closes. */
     public void detach() {
         store = null;
     }
@@ -194,7 +200,10 @@ public final class ClientAudit implements AutoCloseable {
         }
     }
 
-    /** A crash during the replay repeats entries rather than losing them. */
+    /**
+     * Moves the spooled entries to the store. A crash during the replay duplicates entries rather
+     * than losing them.
+     */
     private void replay(AuditStore target) throws IOException {
         if (Files.notExists(spool)) {
             return;

@@ -3,13 +3,14 @@ package io.waystation.management.auth;
 import io.waystation.management.Role;
 
 /**
- * Somebody who can sign in, as it is kept.
+ * The stored form of a user account.
  *
- * @param passwordHash as {@link Passwords} writes it
- * @param failures wrong passwords since the last right one
- * @param lockedUntilMs until then every password is refused; 0: it is not locked
- * @param secretsVersion another one with each change of role or password, and for another user of
- *     the same name; a session of another one is over
+ * @param passwordHash the hash in the format of {@link Passwords}
+ * @param failures the number of failed sign-ins since the last successful one
+ * @param lockedUntilMs the time until which every password is rejected; 0 if the account is not
+ *     locked
+ * @param secretsVersion changes with the role or password, and differs for a re-created account of
+ *     the same name; sessions with another version are invalid
  */
 public record Account(
         String name,
@@ -19,11 +20,11 @@ public record Account(
         long lockedUntilMs,
         long secretsVersion) {
 
-    private static final String BETWEEN = " ";
+    private static final String SEPARATOR = " ";
 
-    /** From its {@link #text}. */
+    /** Parses an account from the format of {@link #text}. */
     static Account of(String name, String text) {
-        String[] parts = text.split(BETWEEN, -1);
+        String[] parts = text.split(SEPARATOR, -1);
         return new Account(
                 name,
                 Role.valueOf(parts[0]),
@@ -33,10 +34,10 @@ public record Account(
                 Long.parseLong(parts[4]));
     }
 
-    /** All but the name. */
+    /** Returns the stored representation, which contains every field except the name. */
     String text() {
         return String.join(
-                BETWEEN,
+                SEPARATOR,
                 role.name(),
                 passwordHash,
                 Integer.toString(failures),

@@ -18,9 +18,9 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Who can sign in, at any node of the cluster. After {@value #FAILURES_MAX} wrong passwords in a
- * row an account is locked for half a minute, and twice as long after each further one, up to a
- * quarter of an hour. Any thread.
+ * The user accounts, which are valid on every node of the cluster. After {@value #FAILURES_MAX}
+ * consecutive failed sign-ins an account is locked for 30 seconds. Each further failure doubles the
+ * lockout, up to 15 minutes. Thread-safe.
  */
 public final class Accounts {
 
@@ -35,21 +35,24 @@ public final class Accounts {
     private final Passwords passwords;
     private final InstantSource clock;
 
-    /** Hashed when there is no such account, so that an answer does not tell by its time. */
-    private final String nobodysHash;
+    /**
+     * The hash that is checked for an unknown name, so that response times do not reveal which
+     * accounts exist.
+     */
+    private final String decoyHash;
 
     public Accounts(KeyValueCache store, Passwords passwords, InstantSource clock) {
         this.store = store;
         this.passwords = passwords;
         this.clock = clock;
-        nobodysHash = passwords.decoyHash();
+        decoyHash = passwords.decoyHash();
     }
 
     public boolean isEmpty() {
         return all(store.now()).isEmpty();
     }
 
-    /** As this node knows it. */
+    /** Returns an account from this node's cached copy. */
     public Optional<Account> find(String name) {
         return find(store.now(), name);
     }
@@ -65,12 +68,15 @@ public final class Accounts {
                 .toList();
     }
 
-    /** Returns a shared value without the failed sign-ins that it holds if it is an account. */
+    /**
+     * Returns a value of the shared store, with the failure count and lockout cleared if it is an
+     * account.
+     */
     public static String withoutLockout(String key, String value) {
         return key.startsWith(KEY) ? Account.of(key, value).afterFailure(0, 0).text() : value;
     }
 
-    /** Names are small letters, whatever was typed. */
+    /** Normalizes a user name to lower case and validates it. */
     static String name(String typed) {
         String name = typed.strip().toLowerCase(Locale.ROOT);
         if (!NAME.matcher(name).matches()) {
@@ -80,21 +86,21 @@ public final class Accounts {
     }
 
     Account add(String typedName, Role role, String password) {
-        return add(typedName, role, password, seen -> {});
+        return add(typedName, role, password, stored -> {});
     }
 
     /**
-     * The first account of the whole cluster, an administrator.
+     * Creates the cluster's first account, an administrator.
      *
-     * @throws ManagementException CONFLICT when there is one by now
+     * @throws ManagementException CONFLICT if an account already exists
      */
     public Account addFirst(String typedName, String password) {
         return add(
                 typedName,
                 Role.ADMINISTRATOR,
                 password,
-                seen -> {
-                    if (!all(seen).isEmpty()) {
+                stored -> {
+                    if (!all(stored).isEmpty()) {
                         throw Rejection.ALREADY_SET_UP.exception();
                     }
                 });
@@ -105,12 +111,12 @@ public final class Accounts {
         String name = name(typedName);
         String hash = passwords.hash(password);
         store.change(
-                seen -> {
-                    condition.accept(seen);
-                    if (find(seen, name).isPresent()) {
+                stored -> {
+                    condition.accept(stored);
+                    if (find(stored, name).isPresent()) {
                         throw Rejection.ALREADY_EXISTS.exception(name);
                     }
-                    return put(new Account(name, role, hash, 0, 0, versionAfter(seen)));
+                    return put(new Account(name, role, hash, 0, 0, versionAfter(stored)));
                 });
         return find(name).orElseThrow(() -> missing(name));
     }
@@ -119,13 +125,13 @@ public final class Accounts {
         return Map.of(KEY + account.name(), account.text());
     }
 
-    /** No other secrets ever had this one. */
-    private static long versionAfter(KeyValues seen) {
-        return seen.revision() + 1;
+    /** Returns a secrets version that has never been used, derived from the store's revision. */
+    private static long versionAfter(KeyValues stored) {
+        return stored.revision() + 1;
     }
 
     /**
-     * The account, when that is its password.
+     * Verifies the password and returns the account.
      *
      * @throws ManagementException LOCKED or WRONG_SECRET
      */
@@ -134,16 +140,17 @@ public final class Accounts {
         store.refreshIfPossible();
         Account account = find(name).orElse(null);
         if (account == null) {
-            boolean unused = passwords.isRight(password, nobodysHash);
-            throw wrong();
+            boolean unused = passwords.matches(password, decoyHash);
+            throw wrongCredentials();
         }
         refuseLocked(account);
-        if (!passwords.isRight(password, account.passwordHash())) {
-            count(name, this::afterFailure);
-            throw wrong();
+        if (!passwords.matches(password, account.passwordHash())) {
+            updateFailures(name, this::afterFailure);
+            throw wrongCredentials();
         }
-        // One who was right while the account was being locked is not let in.
-        return count(
+        // Check the lock again, because concurrent failures may have locked the account during
+        // hashing.
+        return updateFailures(
                 name,
                 now -> {
                     refuseLocked(now);
@@ -151,7 +158,7 @@ public final class Accounts {
                 });
     }
 
-    private static ManagementException wrong() {
+    private static ManagementException wrongCredentials() {
         return new ManagementException(Reason.WRONG_SECRET, "Incorrect name or password");
     }
 
@@ -164,13 +171,16 @@ public final class Accounts {
         }
     }
 
-    /** Those who try side by side are counted, each of them, also while no voter leads. */
-    private Account count(String name, UnaryOperator<Account> counted) {
+    /**
+     * Atomically updates the failure count, so that concurrent attempts are all counted, even while
+     * the controller has no leader.
+     */
+    private Account updateFailures(String name, UnaryOperator<Account> update) {
         Account[] result = new Account[1];
         store.changeAtLeastHere(
-                seen -> {
-                    Account account = find(seen, name).orElseThrow(Accounts::wrong);
-                    result[0] = counted.apply(account);
+                stored -> {
+                    Account account = find(stored, name).orElseThrow(Accounts::wrongCredentials);
+                    result[0] = update.apply(account);
                     return result[0].equals(account) ? Map.of() : put(result[0]);
                 });
         return result[0];
@@ -202,64 +212,67 @@ public final class Accounts {
     }
 
     /**
-     * @throws ManagementException CONFLICT when it is not what was seen, INVALID for the last
-     *     administrator
+     * Changes a user's role.
+     *
+     * @throws ManagementException CONFLICT if the role differs from the one that the operator saw,
+     *     INVALID for the last administrator
      */
-    void changeRole(User shown, Role role) {
+    void changeRole(User expected, Role role) {
         store.change(
-                seen -> {
-                    Account account = existing(seen, shown.name());
-                    if (account.role() != shown.role()) {
+                stored -> {
+                    Account account = existing(stored, expected.name());
+                    if (account.role() != expected.role()) {
                         throw Rejection.MODIFIED.exception(account.role());
                     }
-                    keepAnAdministrator(seen, account);
+                    checkNotLastAdministrator(stored, account);
                     return put(
-                            account.withSecrets(role, account.passwordHash(), versionAfter(seen)));
+                            account.withSecrets(
+                                    role, account.passwordHash(), versionAfter(stored)));
                 });
     }
 
     /**
-     * Whoever tries it with wrong passwords is locked out as at the sign-in.
+     * Changes a password. A wrong current password counts toward the lockout like a failed sign-in.
      *
-     * @return the account as it is now
-     * @throws ManagementException WRONG_SECRET or LOCKED; INVALID when the new one cannot be;
-     *     CONFLICT when another was faster
+     * @return the updated account
+     * @throws ManagementException WRONG_SECRET or LOCKED; INVALID if the new password is invalid;
+     *     CONFLICT if the account was changed concurrently
      */
     public Account changePassword(String name, String old, String password) {
         Account known = signIn(name, old);
         String hash = passwords.hash(password);
         store.change(
-                seen -> {
-                    Account account = existing(seen, name);
+                stored -> {
+                    Account account = existing(stored, name);
                     if (account.secretsVersion() != known.secretsVersion()) {
                         throw new ManagementException(
                                 Reason.CONFLICT,
                                 name + " was modified concurrently; reload and retry");
                     }
-                    return put(account.withSecrets(account.role(), hash, versionAfter(seen)));
+                    return put(account.withSecrets(account.role(), hash, versionAfter(stored)));
                 });
         return find(name).orElseThrow(() -> missing(name));
     }
 
     void remove(String name) {
         store.change(
-                seen -> {
-                    keepAnAdministrator(seen, existing(seen, name));
+                stored -> {
+                    checkNotLastAdministrator(stored, existing(stored, name));
                     return Map.of(KEY + name, "");
                 });
     }
 
-    private static Account existing(KeyValues seen, String name) {
-        return find(seen, name).orElseThrow(() -> missing(name));
+    private static Account existing(KeyValues stored, String name) {
+        return find(stored, name).orElseThrow(() -> missing(name));
     }
 
     private static ManagementException missing(String name) {
         return new ManagementException(Reason.NOT_FOUND, "There is no user " + name);
     }
 
-    private static void keepAnAdministrator(KeyValues seen, Account account) {
+    private static void checkNotLastAdministrator(KeyValues stored, Account account) {
         boolean isLast =
-                all(seen).stream()
+                all(stored).stream()
                         .filter(other -> other.role() == Role.ADMINISTRATOR)
                         .allMatch(other -> other.name().equals(account.name()));
         if (account.role() == Role.ADMINISTRATOR && isLast) {

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What every action goes through: is the session still good, is its role enough; and for a change,
- * the record of what became of it. Any thread.
+ * Guards every action: checks that the session is valid and its role sufficient, and audits the
+ * outcome of each change. Thread-safe.
  */
 public final class ActionGuard {
 
@@ -39,24 +39,24 @@ public final class ActionGuard {
         this.clock = clock;
     }
 
-    /** Does what changes nothing. */
+    /** Authorizes and runs a query. */
     public <T> T read(Session session, Action action, Supplier<T> work) {
         check(session, action, action.least());
-        return carryOut(work);
+        return execute(work);
     }
 
-    /** Works out what an action would do; only those can be asked that say who may. */
+    /** Authorizes and runs the preview of an action. The action must declare a preview role. */
     public <T> T preview(Session session, Action action, Supplier<T> work) {
         check(session, action, action.leastToPreview().orElseThrow());
-        return carryOut(work);
+        return execute(work);
     }
 
-    /** Does what changes something, and records it: also when it was refused or failed. */
+    /** Authorizes and runs a change, and audits it even if it is denied or fails. */
     public <T> T change(Session session, Action action, Change change, Supplier<T> work) {
         String result = DONE;
         try {
             check(session, action, action.least());
-            return carryOut(work);
+            return execute(work);
         } catch (ManagementException e) {
             result = e.reason() + ": " + e.getMessage();
             throw e;
@@ -65,7 +65,10 @@ public final class ActionGuard {
         }
     }
 
-    /** Writes a record, for what is done before anybody is signed in. */
+    /**
+     * Writes an audit record. Called directly for events without a session, such as a sign-in
+     * attempt.
+     */
     public void record(String who, String from, String action, Change change, String result) {
         LOG.info("{} from {}: {} {}: {}", who, from, action, change.target(), result);
         audit.append(
@@ -80,16 +83,16 @@ public final class ActionGuard {
                         result));
     }
 
-    /** Whether the session may do it now. */
+    /** Returns whether the session may currently run the action. */
     public boolean allows(Session session, Action action) {
         return permits(session, action, action.least());
     }
 
     /**
-     * The role that the session's account has now; the node's own user runs the cluster, and does
-     * not say who may do what.
+     * Returns the current role of the session's account. The node's operating-system user has the
+     * operator role.
      *
-     * @throws ManagementException NOT_SIGNED_IN if the session is over
+     * @throws ManagementException NOT_SIGNED_IN if the session has ended
      */
     public Role role(Session session) {
         sessions.check(session);
@@ -106,33 +109,36 @@ public final class ActionGuard {
                                         "The session has ended; sign in again"));
     }
 
-    /** Whether what a session stands on is still as it was when it began. */
-    boolean isGood(Session session) {
+    /** Returns whether the session's credentials are unchanged since sign-in. */
+    boolean isValid(Session session) {
         return session.isLocal() || account(session).isPresent();
     }
 
     /**
-     * Whose session it is; empty when their role or password has changed since, or they are gone.
+     * Returns the session's account, or empty if it was deleted or its role or password has changed
+     * since sign-in.
      */
     public Optional<Account> account(Session session) {
         return accounts.find(session.who())
                 .filter(account -> account.secretsVersion() == session.secretsVersion());
     }
 
-    private boolean permits(Session session, Action action, Role least) {
-        return role(session).includes(least)
+    private boolean permits(Session session, Action action, Role required) {
+        return role(session).includes(required)
                 || (session.isLocal() && action.isAllowedForLocalUser());
     }
 
-    private void check(Session session, Action action, Role least) {
+    private void check(Session session, Action action, Role required) {
         sessions.use(session);
-        if (!permits(session, action, least)) {
-            throw Rejection.ROLE_REQUIRED.exception(least);
+        if (!permits(session, action, required)) {
+            throw Rejection.ROLE_REQUIRED.exception(required);
         }
     }
 
-    /** What the cluster says comes out as one of our own exceptions. */
-    private static <T> T carryOut(Supplier<T> work) {
+    /**
+     * Runs the work and translates client and argument exceptions into {@link ManagementException}.
+     */
+    private static <T> T execute(Supplier<T> work) {
         try {
             return work.get();
         } catch (WaystationException e) {

@@ -8,6 +8,6 @@ import io.waystation.management.Role;
  * @param createdMs milliseconds since 1970
  */
 public record ApiToken(String name, Role role, String createdBy, long createdMs) {
-    /** Begins every secret, and distinguishes it from the token of a session. */
+    /** The prefix of every API token's secret, which distinguishes it from a session token. */
     public static final String PREFIX = "wst_";
 }

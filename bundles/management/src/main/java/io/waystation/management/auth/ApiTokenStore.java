@@ -38,7 +38,7 @@ public record ApiTokenStore(KeyValueCache store) {
                 .map(ApiTokenStore::decode);
     }
 
-    /** Returns the secret. */
+    /** Stores a new token and returns its secret. */
     String create(ApiToken token) {
         if (!NAME.matcher(token.name()).matches()) {
             throw Rejection.TOKEN_NAME.exception();
@@ -47,12 +47,12 @@ public record ApiTokenStore(KeyValueCache store) {
         new SecureRandom().nextBytes(random);
         String secret = ApiToken.PREFIX + HexFormat.of().formatHex(random);
         store.change(
-                seen -> {
-                    if (keyOfName(seen.values(), token.name()).isPresent()) {
+                stored -> {
+                    if (keyOfName(stored.values(), token.name()).isPresent()) {
                         throw new ManagementException(
                                 Reason.CONFLICT, "The token " + token.name() + " already exists");
                     }
-                    if (tokens(seen.values()).size() >= TOKENS_MAX) {
+                    if (tokens(stored.values()).size() >= TOKENS_MAX) {
                         throw new ManagementException(
                                 Reason.INVALID,
                                 "There are already " + TOKENS_MAX + " tokens; revoke one first");
@@ -64,8 +64,8 @@ public record ApiTokenStore(KeyValueCache store) {
 
     void revoke(String name) {
         store.change(
-                seen -> {
-                    Optional<String> key = keyOfName(seen.values(), name);
+                stored -> {
+                    Optional<String> key = keyOfName(stored.values(), name);
                     if (key.isEmpty()) {
                         throw new ManagementException(
                                 Reason.NOT_FOUND, "There is no token " + name);

@@ -25,7 +25,7 @@ public final class ApiTokens {
         this.store = store;
     }
 
-    /** Returns all tokens, by name. */
+    /** Returns all tokens, sorted by name. */
     @Endpoint(route = "GET /tokens", action = "SEE_API_TOKENS", summary = "Lists the API tokens")
     public List<ApiToken> list() {
         return context.read(SEE_API_TOKENS, store::list);

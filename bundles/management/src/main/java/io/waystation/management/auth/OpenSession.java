@@ -1,13 +1,13 @@
 package io.waystation.management.auth;
 
 /**
- * Somebody who is signed in.
+ * An active session, as displayed to administrators.
  *
- * @param from the address from which they came
- * @param sinceMs when they signed in, epoch milliseconds
- * @param usedMs when they last asked for something, epoch milliseconds; an open view that looks
- *     again by itself asks, too
- * @param isOwn whether it is that of whoever looks
+ * @param from the address from which the user signed in
+ * @param sinceMs the sign-in time, in epoch milliseconds
+ * @param usedMs the time of the last request, in epoch milliseconds; the automatic refresh of an
+ *     open view counts as a request
+ * @param isOwn whether it is the caller's own session
  */
 public record OpenSession(
         String id, String who, String from, long sinceMs, long usedMs, boolean isOwn) {}

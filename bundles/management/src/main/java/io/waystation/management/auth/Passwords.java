@@ -13,25 +13,29 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Hashes passwords: PBKDF2 with HMAC-SHA-256, written as {@code pbkdf2-sha256$rounds$salt$hash}.
- * The JDK has it, and the number of rounds in each hash lets it grow. Any thread.
+ * Hashes passwords with the JDK's PBKDF2-HMAC-SHA-256, in the format {@code
+ * pbkdf2-sha256$rounds$salt$hash}. Each hash stores its iteration count, so the count can be raised
+ * later. Thread-safe.
  */
 public final class Passwords {
 
-    /** What OWASP's password storage page asks of this function at least. */
+    /**
+     * The minimum iteration count that OWASP's password storage guidance recommends for this
+     * function.
+     */
     public static final int ROUNDS = 600_000;
 
     static final int CHARS_MIN = 8;
 
-    /** So that nobody has long texts hashed. */
+    /** Maximum password length, which limits the work that an attacker can cause. */
     static final int CHARS_MAX = 200;
 
     private static final String KIND = "pbkdf2-sha256";
     private static final int SALT_BYTES = 16;
     private static final int HASH_BITS = 256;
 
-    /** A flood of sign-ins takes one processor, not all. */
-    private final Semaphore oneAtATime = new Semaphore(1, true);
+    /** Serializes hashing, so that a flood of sign-ins occupies only one processor. */
+    private final Semaphore hashingPermit = new Semaphore(1, true);
 
     private final SecureRandom random = new SecureRandom();
     private final int rounds;
@@ -41,7 +45,9 @@ public final class Passwords {
     }
 
     /**
-     * @throws ManagementException INVALID when it is too short or too long
+     * Hashes a new password with a random salt.
+     *
+     * @throws ManagementException INVALID if the password is too short or too long
      */
     String hash(String password) {
         if (password.length() < CHARS_MIN || password.length() > CHARS_MAX) {
@@ -65,21 +71,24 @@ public final class Passwords {
                 "$", KIND, Integer.toString(rounds), hex.formatHex(salt), hex.formatHex(hash));
     }
 
-    /** Whether it is the password of that hash; takes as long for a wrong one as for the right. */
-    boolean isRight(String password, String hash) {
+    /**
+     * Returns whether the password matches the hash. The check takes the same time whether or not
+     * it matches.
+     */
+    boolean matches(String password, String hash) {
         String[] parts = hash.split("\\$", -1);
         if (parts.length != 4 || !parts[0].equals(KIND)) {
             throw new IllegalStateException("unsupported password hash format");
         }
         HexFormat hex = HexFormat.of();
-        String tried = password.length() > CHARS_MAX ? "" : password;
-        byte[] derived = derive(tried, hex.parseHex(parts[2]), Integer.parseInt(parts[1]));
+        String candidate = password.length() > CHARS_MAX ? "" : password;
+        byte[] derived = derive(candidate, hex.parseHex(parts[2]), Integer.parseInt(parts[1]));
         return MessageDigest.isEqual(derived, hex.parseHex(parts[3]));
     }
 
     private byte[] derive(String password, byte[] salt, int count) {
         PBEKeySpec spec = new PBEKeySpec(password.toCharArray(), salt, count, HASH_BITS);
-        oneAtATime.acquireUninterruptibly();
+        hashingPermit.acquireUninterruptibly();
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(spec)
@@ -87,7 +96,7 @@ public final class Passwords {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         } finally {
-            oneAtATime.release();
+            hashingPermit.release();
             spec.clearPassword();
         }
     }

@@ -17,46 +17,53 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Lets whoever restarts a node go on there without signing in again: after the restart, within a
- * quarter of an hour, while role and password stay as they are. There is one at a time. Any thread.
+ * Lets the user who restarts a node resume their session there without signing in again. The token
+ * is valid after the restart for 15 minutes from its issue, provided that the role and password are
+ * unchanged. At most one token exists at a time. Thread-safe.
  */
 public final class ResumeToken {
 
     private static final String FILE = "return-ticket";
-    private static final String BETWEEN = " ";
+    private static final String SEPARATOR = " ";
     private static final long VALID_MS = TimeUnit.MINUTES.toMillis(15);
 
-    /** A browser that comes back can ask for the page several times at once. */
-    private static final long AGAIN_MS = TimeUnit.SECONDS.toMillis(10);
+    /**
+     * How long the token stays valid after its first use, because a reconnecting browser may send
+     * several requests at once.
+     */
+    private static final long REUSE_MS = TimeUnit.SECONDS.toMillis(10);
 
     private final Path file;
     private final InstantSource clock;
     private @Nullable Ticket ticket;
 
     /**
-     * @param secrets of the account: one of the same name in another cluster has others
+     * The stored token.
+     *
+     * @param secrets the account's secrets version and password hash, which distinguish it from an
+     *     account of the same name in another cluster
      */
     private record Ticket(String secret, String name, String secrets, long untilMs) {
 
         static Ticket of(String text) {
-            String[] parts = text.split(BETWEEN, -1);
+            String[] parts = text.split(SEPARATOR, -1);
             return new Ticket(parts[0], parts[1], parts[2], Long.parseLong(parts[3]));
         }
 
         String text() {
-            return String.join(BETWEEN, secret, name, secrets, Long.toString(untilMs));
+            return String.join(SEPARATOR, secret, name, secrets, Long.toString(untilMs));
         }
 
-        boolean isRight(String tried) {
+        boolean matches(String candidate) {
             return MessageDigest.isEqual(
                     secret.getBytes(StandardCharsets.UTF_8),
-                    tried.getBytes(StandardCharsets.UTF_8));
+                    candidate.getBytes(StandardCharsets.UTF_8));
         }
     }
 
-    /** Takes the one that was issued before the restart. */
-    public ResumeToken(Path dataFolder, InstantSource clock) {
-        file = dataFolder.resolve(FILE);
+    /** Loads the token that was issued before the restart, if any, and deletes its file. */
+    public ResumeToken(Path dataDirectory, InstantSource clock) {
+        file = dataDirectory.resolve(FILE);
         this.clock = clock;
         try {
             ticket = Files.exists(file) ? Ticket.of(Files.readString(file)) : null;
@@ -67,9 +74,9 @@ public final class ResumeToken {
     }
 
     /**
-     * For the next start.
+     * Issues a token that is valid after the node's next start.
      *
-     * @return the secret by which the account is let in
+     * @return the secret that resumes the account's session
      */
     public String issue(Account account) {
         Ticket issued =
@@ -83,16 +90,18 @@ public final class ResumeToken {
     }
 
     /**
-     * @param accounts by name
-     * @return whose it is; empty when it is not the one, or does not count any more
+     * Redeems the token.
+     *
+     * @param accounts looks up an account by name
+     * @return the token's account, or empty if the secret is wrong or the token is no longer valid
      */
     public synchronized Optional<Account> redeem(
-            String tried, Function<String, Optional<Account>> accounts) {
+            String candidate, Function<String, Optional<Account>> accounts) {
         Ticket known = ticket;
-        if (known == null || !known.isRight(tried) || clock.millis() >= known.untilMs()) {
+        if (known == null || !known.matches(candidate) || clock.millis() >= known.untilMs()) {
             return Optional.empty();
         }
-        long untilMs = Math.min(known.untilMs(), clock.millis() + AGAIN_MS);
+        long untilMs = Math.min(known.untilMs(), clock.millis() + REUSE_MS);
         ticket = new Ticket(known.secret(), known.name(), known.secrets(), untilMs);
         return accounts.apply(known.name())
                 .filter(account -> secrets(account).equals(known.secrets()));

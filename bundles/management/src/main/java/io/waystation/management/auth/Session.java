@@ -6,10 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Optional;
 
-/** Somebody who has signed in. Any thread. */
+/** The session of an authenticated user. Thread-safe. */
 public final class Session {
 
-    /** Stands for the node's own user: no account has this name, nor this version. */
+    /**
+     * The name of the node's operating-system user. No account can have this name or its secrets
+     * version.
+     */
     public static final String LOCAL_USER = "(local)";
 
     private static final long LOCAL_VERSION = -1;
@@ -25,7 +28,9 @@ public final class Session {
     private volatile boolean ended;
 
     /**
-     * @param from the address from which they came
+     * Creates the session of an account.
+     *
+     * @param from the address from which the user signed in
      */
     Session(String id, Account account, String from, long nowMs) {
         this(id, account.name(), account.secretsVersion(), from, nowMs, null);
@@ -47,22 +52,27 @@ public final class Session {
         this.secretsVersion = secretsVersion;
     }
 
-    /** Of whoever has shown to be the node's own user. */
+    /**
+     * Creates a session for a caller that has authenticated as the node's operating-system user.
+     */
     static Session local(String id, String from, long nowMs) {
         return new Session(id, LOCAL_USER, LOCAL_VERSION, from, nowMs, null);
     }
 
-    /** Lasts for one request. No account's name contains a colon. */
+    /**
+     * Creates a session for one request with an API token. Its user name cannot collide with an
+     * account, because account names contain no colon.
+     */
     public static Session ofToken(ApiToken token, String from, long nowMs) {
         return new Session("", "token:" + token.name(), 0, from, nowMs, token.role());
     }
 
-    /** Lasts for one request that another node has authenticated. */
+    /** Creates a session for one request that another node has authenticated. */
     public static Session delegated(String who, Role role, String from, long nowMs) {
         return new Session("", who, DELEGATED_VERSION, from, nowMs, role);
     }
 
-    /** Empty unless the session is delegated or that of an API token. */
+    /** Returns the role of a delegated or API token session, or empty for other sessions. */
     Optional<Role> tokenRole() {
         return Optional.ofNullable(tokenRole);
     }
@@ -71,7 +81,9 @@ public final class Session {
         return secretsVersion == LOCAL_VERSION;
     }
 
-    /** Not the secret by which the browser or the script is known. */
+    /**
+     * Returns the session's public id, which is not the secret that the browser or script presents.
+     */
     String id() {
         return id;
     }
@@ -96,12 +108,15 @@ public final class Session {
         usedMs = nowMs;
     }
 
-    /** Of the account when it signed in: when that has changed, the session is over. */
+    /**
+     * Returns the account's secrets version at sign-in. The session ends when the account's version
+     * changes.
+     */
     long secretsVersion() {
         return secretsVersion;
     }
 
-    /** Goes on after its account's secrets were changed by itself. */
+    /** Keeps this session valid after its user has changed their own password. */
     public void renew(Account account) {
         secretsVersion = account.secretsVersion();
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Who is signed in. A session that is not used for half an hour is over, and there are at most
- * {@value #SESSIONS_MAX}: the one unused for longest ends first. Any thread.
+ * Tracks the active sessions. A session expires after 30 idle minutes. Beyond {@value
+ * #SESSIONS_MAX} sessions, the least recently used one is ended. Thread-safe.
  */
 public final class SessionRegistry {
 
@@ -36,13 +36,13 @@ public final class SessionRegistry {
         return begin(id -> new Session(id, account, from, clock.millis()));
     }
 
-    /** Of the node's own user. */
+    /** Starts a session for the node's operating-system user. */
     public Session beginLocal(String from) {
         return begin(id -> Session.local(id, from, clock.millis()));
     }
 
-    private synchronized Session begin(Function<String, Session> made) {
-        removeThoseThatAreOver();
+    private synchronized Session begin(Function<String, Session> factory) {
+        removeExpired();
         if (sessions.size() >= SESSIONS_MAX) {
             sessions.values().stream()
                     .min(Comparator.comparingLong(Session::usedMs))
@@ -50,15 +50,15 @@ public final class SessionRegistry {
         }
         byte[] id = new byte[ID_BYTES];
         random.nextBytes(id);
-        Session session = made.apply(HexFormat.of().formatHex(id));
+        Session session = factory.apply(HexFormat.of().formatHex(id));
         sessions.put(session.id(), session);
         return session;
     }
 
     /**
-     * Notes that it is used now.
+     * Resets the session's idle time.
      *
-     * @throws ManagementException NOT_SIGNED_IN when it is over
+     * @throws ManagementException NOT_SIGNED_IN if the session has ended or expired
      */
     public void use(Session session) {
         check(session);
@@ -66,30 +66,34 @@ public final class SessionRegistry {
     }
 
     /**
-     * @throws ManagementException NOT_SIGNED_IN when it is over
+     * Checks that the session is active, without resetting its idle time.
+     *
+     * @throws ManagementException NOT_SIGNED_IN if the session has ended or expired
      */
     void check(Session session) {
-        if (isOver(session)) {
+        if (isExpired(session)) {
             throw new ManagementException(
                     Reason.NOT_SIGNED_IN, "The session has ended; sign in again");
         }
     }
 
-    private boolean isOver(Session session) {
+    private boolean isExpired(Session session) {
         return session.isEnded() || clock.millis() - session.usedMs() > IDLE_MS_MAX;
     }
 
-    /** In the order in which they began. */
+    /** Returns the active sessions, oldest first. */
     synchronized List<Session> list() {
-        removeThoseThatAreOver();
+        removeExpired();
         return List.copyOf(sessions.values());
     }
 
     /**
-     * @throws ManagementException NOT_FOUND when there is none of that id (any more)
+     * Returns the session with the given id.
+     *
+     * @throws ManagementException NOT_FOUND if no active session has that id
      */
     synchronized Session find(String id) {
-        removeThoseThatAreOver();
+        removeExpired();
         Session session = sessions.get(id);
         if (session == null) {
             throw new ManagementException(Reason.NOT_FOUND, "That session has already ended");
@@ -102,7 +106,7 @@ public final class SessionRegistry {
         sessions.remove(session.id());
     }
 
-    private void removeThoseThatAreOver() {
-        sessions.values().removeIf(this::isOver);
+    private void removeExpired() {
+        sessions.values().removeIf(this::isExpired);
     }
 }

@@ -9,7 +9,7 @@ import io.waystation.management.Role;
 
 import java.util.List;
 
-/** Who is signed in to this node, for one operator. Any thread. */
+/** Lists and ends this node's sessions on behalf of one operator. Thread-safe. */
 public final class Sessions {
 
     public static final Action SEE_SESSIONS = Action.of("SEE_SESSIONS", Role.ADMINISTRATOR);
@@ -17,18 +17,18 @@ public final class Sessions {
 
     private final ActionContext context;
     private final Session own;
-    private final ActionGuard gate;
+    private final ActionGuard guard;
     private final SessionRegistry registry;
 
     public Sessions(
-            ActionContext context, Session own, ActionGuard gate, SessionRegistry registry) {
+            ActionContext context, Session own, ActionGuard guard, SessionRegistry registry) {
         this.context = context;
         this.own = own;
-        this.gate = gate;
+        this.guard = guard;
         this.registry = registry;
     }
 
-    /** In the order in which they began. */
+    /** Returns the active sessions, oldest first. */
     @Endpoint(
             route = "GET /sessions",
             action = "SEE_SESSIONS",
@@ -36,10 +36,14 @@ public final class Sessions {
     public List<OpenSession> list() {
         return context.read(
                 SEE_SESSIONS,
-                () -> registry.list().stream().filter(gate::isGood).map(this::seen).toList());
+                () ->
+                        registry.list().stream()
+                                .filter(guard::isValid)
+                                .map(this::toOpenSession)
+                                .toList());
     }
 
-    private OpenSession seen(Session session) {
+    private OpenSession toOpenSession(Session session) {
         return new OpenSession(
                 session.id(),
                 session.who(),
@@ -49,7 +53,7 @@ public final class Sessions {
                 session == own);
     }
 
-    /** Ends a session at once: whoever it is has to sign in again. */
+    /** Ends a session immediately. Its user must sign in again. */
     public void end(OpenSession seen) {
         context.change(
                 END_SESSION,

@@ -3,8 +3,8 @@ package io.waystation.management.auth;
 import io.waystation.management.Role;
 
 /**
- * An account, as it is shown.
+ * An account as displayed to administrators, without its secrets.
  *
- * @param isLocked whether no password is taken now, because too many were wrong
+ * @param isLocked whether sign-in is currently locked after too many failed attempts
  */
 public record User(String name, Role role, boolean isLocked) {}

@@ -9,7 +9,7 @@ import io.waystation.management.Role;
 
 import java.util.List;
 
-/** Who can sign in, for one operator. Any thread. */
+/** Manages console accounts on behalf of one operator. Thread-safe. */
 public final class Users {
 
     public static final Action CHANGE_PASSWORD = Action.of("CHANGE_PASSWORD", Role.VIEWER);
@@ -27,7 +27,7 @@ public final class Users {
         this.accounts = accounts;
     }
 
-    /** By name. */
+    /** Returns all users, sorted by name. */
     @Endpoint(route = "GET /users", action = "SEE_USERS", summary = "Lists the console users")
     public List<User> list() {
         return context.read(SEE_USERS, accounts::list);
@@ -41,7 +41,7 @@ public final class Users {
                 () -> accounts.add(name, role, password));
     }
 
-    /** Ends the user's sessions, too. The last administrator stays one. */
+    /** Changes a user's role and ends their sessions. The last administrator cannot be demoted. */
     public void changeRole(User seen, Role role) {
         context.change(
                 CHANGE_ROLE,
@@ -49,7 +49,7 @@ public final class Users {
                 () -> accounts.changeRole(seen, role));
     }
 
-    /** The last administrator stays. */
+    /** Deletes a user. The last administrator cannot be deleted. */
     @Endpoint(
             route = "DELETE /users/{name}",
             action = "REMOVE_USER",

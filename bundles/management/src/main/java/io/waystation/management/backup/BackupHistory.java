@@ -57,7 +57,10 @@ final class BackupHistory {
         return run;
     }
 
-    /** Progress is kept in memory only. */
+    /**
+     * Updates a run and persists the history. The progress of a running backup is kept in memory
+     * only.
+     */
     synchronized void update(BackupRun run) {
         runs.put(run.id(), run);
         if (runs.size() > RUNS_MAX) {

@@ -27,18 +27,18 @@ final class BackupJob {
     private final Path directory;
     private final @Nullable Path base;
 
-    // Confined to the thread that writes the groups:
+    // The following fields are confined to the thread that writes the groups.
     private final List<String> warnings = new ArrayList<>();
     private int written;
 
-    /** What a backup is written with. */
+    /** The services that write a backup. */
     record Services(
             GroupBackups groups, BackupArchive archive, BackupSets sets, SettingsBackup settings) {}
 
     /**
-     * The backup of one group.
+     * The result of backing up one group.
      *
-     * @param warnings what it may lack; empty if it is confirmed to be current
+     * @param warnings describe what the backup may lack; empty if it is confirmed to be current
      */
     record Written(BackupSummary summary, List<String> warnings) {}
 
@@ -100,7 +100,7 @@ final class BackupJob {
         }
     }
 
-    /** A group that is newer than the base gets a full backup. */
+    /** Writes one group's backup. It is incremental unless the base backup lacks the group. */
     private Written writeGroup(GroupName group, BackupProgress progress) {
         Path target = directory.resolve(group.value());
         BackupSummary summary =

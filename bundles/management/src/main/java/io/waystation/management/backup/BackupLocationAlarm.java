@@ -24,12 +24,12 @@ final class BackupLocationAlarm implements NodeAlarmSource {
         this.data = data;
     }
 
-    /** Notes the directory of the scheduled backups. Blocks on the disk. */
+    /** Records the directory of the scheduled backups. Blocks on the disk. */
     void setScheduled(Path directory) {
         scheduled = alarm(directory, "Set backup.directory to a directory on another disk.");
     }
 
-    /** Notes the directory of the newest successful backup. Blocks on the disk. */
+    /** Records the directory of the newest successful backup. Blocks on the disk. */
     void setNewest(Path directory) {
         newest = alarm(directory, "Take a backup on another disk with 'waystation backup create'.");
     }

@@ -5,16 +5,18 @@ import io.waystation.spi.store.BackupSummary;
 import java.util.Objects;
 
 /**
- * What is done with a backup of one group, as it goes on or ended.
+ * The progress or result of backing up, verifying or restoring one group.
  *
- * @param folder of the backup, on this node
- * @param bytesTotal 0 until it is known
- * @param position everything of the group's log before it is in the backup; 0 until it is known
- * @param messages in the backup; 0 until they are counted, as a check does
- * @param startedMs when it was asked for, ms since 1970
- * @param durationMs since then, until it ended
- * @param failure why it failed, for people; empty: it has not
- * @param warning what a successful backup may lack, for people; empty if it is confirmed
+ * @param folder the backup's directory on this node
+ * @param bytesTotal the total size; 0 until it is known
+ * @param position the log position up to which the backup is complete, exclusive; 0 until it is
+ *     known
+ * @param messages the number of messages in the backup; 0 unless a verification has counted them
+ * @param startedMs the time of the request, in epoch milliseconds
+ * @param durationMs the time from the request until the run ended or last made progress
+ * @param failure the human-readable reason for a failure; otherwise empty
+ * @param warning describes what a successful backup may lack; empty if it is confirmed to be
+ *     current
  */
 public record BackupRun(
         long id,
@@ -32,22 +34,25 @@ public record BackupRun(
         String failure,
         String warning) {
 
-    /** The history of an earlier release has no warnings. */
+    /**
+     * Defaults {@code warning} to empty, because histories written by earlier releases lack the
+     * field.
+     */
     public BackupRun {
         warning = Objects.requireNonNullElse(warning, "");
     }
 
-    /** What is done. */
+    /** The type of a run. */
     public enum Kind {
-        /** It is made. */
+        /** Creates a backup. */
         BACKUP,
-        /** It is checked, file by file and message by message. */
+        /** Verifies every file and message of a backup. */
         CHECK,
-        /** It has replaced the data of its group. */
+        /** Replaces a group's data with a backup. */
         RESTORE
     }
 
-    /** How far it is. */
+    /** The lifecycle state of a run. */
     public enum State {
         WAITING,
         RUNNING,
@@ -82,29 +87,30 @@ public record BackupRun(
                 "");
     }
 
-    BackupRun ended(BackupSummary backup, long counted, String caveat, long nowMs) {
-        return ended(State.DONE, backup, counted, nowMs, caveat);
+    BackupRun ended(BackupSummary backup, long messageCount, String warningText, long nowMs) {
+        return ended(State.DONE, backup, messageCount, nowMs, warningText);
     }
 
-    BackupRun failed(String why, long nowMs) {
-        return ended(State.FAILED, new BackupSummary(0, 0, 0), 0, nowMs, why);
+    BackupRun failed(String reason, long nowMs) {
+        return ended(State.FAILED, new BackupSummary(0, 0, 0), 0, nowMs, reason);
     }
 
-    private BackupRun ended(State how, BackupSummary backup, long counted, long nowMs, String why) {
+    private BackupRun ended(
+            State endState, BackupSummary backup, long messageCount, long nowMs, String reason) {
         return new BackupRun(
                 id,
                 kind,
                 group,
                 folder,
-                how,
+                endState,
                 bytesDone,
                 bytesTotal,
                 backup.files(),
                 backup.position(),
-                counted,
+                messageCount,
                 startedMs,
                 nowMs - startedMs,
-                how == State.FAILED ? why : "",
-                how == State.FAILED ? "" : why);
+                endState == State.FAILED ? reason : "",
+                endState == State.FAILED ? "" : reason);
     }
 }

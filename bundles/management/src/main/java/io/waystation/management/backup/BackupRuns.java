@@ -32,7 +32,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Makes and checks backups, one after the other on a thread of its own. Any thread. */
+/** Creates and verifies backups, one at a time on a dedicated thread. Thread-safe. */
 public final class BackupRuns implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRuns.class);
 
@@ -40,7 +40,7 @@ public final class BackupRuns implements AutoCloseable {
     private static final String ENDED = "_ENDED";
 
     private final LocalBroker broker;
-    private final ActionGuard gate;
+    private final ActionGuard guard;
     private final KeyValueCache shared;
     private final InstantSource clock;
     private final BackupHistory history;
@@ -52,12 +52,12 @@ public final class BackupRuns implements AutoCloseable {
 
     private volatile boolean isClosed;
 
-    /** What takes its time. */
+    /** The long-running part of a run, executed on the backup thread. */
     private interface Work {
-        Result carryOut(BackupProgress progress);
+        Result execute(BackupProgress progress);
     }
 
-    /** Who started a run and from where, for the audit log. */
+    /** The user and address that started a run, for the audit log. */
     record Requester(String who, String from) {}
 
     private record Result(BackupSummary backup, long messages, String warning) {
@@ -68,7 +68,7 @@ public final class BackupRuns implements AutoCloseable {
 
     public BackupRuns(
             LocalBroker broker,
-            ActionGuard gate,
+            ActionGuard guard,
             KeyValueCache shared,
             SettingsBackup settings,
             Path data,
@@ -76,14 +76,14 @@ public final class BackupRuns implements AutoCloseable {
         this.settings = settings;
         this.history = new BackupHistory(data);
         this.broker = broker;
-        this.gate = gate;
+        this.guard = guard;
         this.shared = shared;
         this.clock = clock;
         this.location = new BackupLocationAlarm(data);
         history.list().reversed().stream()
                 .filter(run -> run.kind() == Kind.BACKUP && run.state() == BackupRun.State.DONE)
                 .findFirst()
-                .ifPresent(this::noteLocation);
+                .ifPresent(this::recordLocation);
     }
 
     /** Returns the alarms about the location of this node's backups. */
@@ -103,21 +103,21 @@ public final class BackupRuns implements AutoCloseable {
         return !list().stream().allMatch(BackupRun::isOver);
     }
 
-    /** Waits until runs have ended, and returns why one failed. */
-    Optional<String> awaitFailure(List<BackupRun> begun) throws InterruptedException {
+    /** Waits until the given runs have ended, and returns the first failure message, if any. */
+    Optional<String> awaitFailure(List<BackupRun> started) throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
         thread.execute(ended::countDown);
         ended.await();
-        List<Long> ids = begun.stream().map(BackupRun::id).toList();
+        List<Long> ids = started.stream().map(BackupRun::id).toList();
         return list().stream()
                 .filter(run -> ids.contains(run.id()) && run.state() != BackupRun.State.DONE)
                 .map(BackupRun::failure)
                 .findFirst();
     }
 
-    /** Returns what one of these finished runs could not confirm. */
-    Optional<String> warning(List<BackupRun> begun) {
-        List<Long> ids = begun.stream().map(BackupRun::id).toList();
+    /** Returns the first warning of the given finished runs, if any. */
+    Optional<String> warning(List<BackupRun> started) {
+        List<Long> ids = started.stream().map(BackupRun::id).toList();
         return list().stream()
                 .filter(run -> ids.contains(run.id()) && !run.warning().isEmpty())
                 .map(BackupRun::warning)
@@ -126,38 +126,39 @@ public final class BackupRuns implements AutoCloseable {
 
     /** Raises the alarm for a failed backup. */
     void raiseAlarm(List<GroupName> groups) {
-        groups.forEach(group -> LastBackups.ended(shared, group.value(), false, clock.millis()));
+        groups.forEach(
+                group -> LastBackups.recordResult(shared, group.value(), false, clock.millis()));
     }
 
     /**
-     * The broker's.
+     * Returns the local broker's backup service.
      *
-     * @throws ManagementException FAILED when none runs on this node
+     * @throws ManagementException FAILED if no broker runs on this node
      */
     GroupBackups service() {
         return broker.service(GroupBackups.class);
     }
 
-    /** Of this machine, as {@link #service}. */
+    /** Returns the local broker's service for reading backups. Fails like {@link #service}. */
     BackupArchive archive() {
         return broker.service(BackupArchive.class);
     }
 
     /**
-     * Marks a directory as an incomplete backup, and begins to write its groups.
+     * Marks a directory as an incomplete backup, and starts writing its groups.
      *
-     * @throws ManagementException INVALID when the folder holds something, FAILED when it cannot be
-     *     made, CONFLICT while others are under way
+     * @throws ManagementException INVALID if the directory is not empty, FAILED if it cannot be
+     *     created, CONFLICT if another run is in progress
      */
     synchronized List<BackupRun> begin(
-            List<GroupName> groups, Path folder, @Nullable Path base, Requester requester) {
-        refuseSecond();
+            List<GroupName> groups, Path directory, @Nullable Path base, Requester requester) {
+        checkNotBusy();
         BackupJob job =
                 new BackupJob(
                         new BackupJob.Services(
                                 service(), archive(), broker.service(BackupSets.class), settings),
                         groups,
-                        folder,
+                        directory,
                         base);
         return groups.stream()
                 .map(
@@ -165,19 +166,19 @@ public final class BackupRuns implements AutoCloseable {
                                 begin(
                                         Kind.BACKUP,
                                         group,
-                                        folder.resolve(group.value()),
+                                        directory.resolve(group.value()),
                                         requester,
                                         progress -> Result.of(job.write(group, progress))))
                 .toList();
     }
 
     /**
-     * Begins to read backups.
+     * Starts verifying backups.
      *
-     * @throws ManagementException CONFLICT while others are under way
+     * @throws ManagementException CONFLICT if another run is in progress
      */
     synchronized List<BackupRun> check(List<StoredBackup> backups, Requester requester) {
-        refuseSecond();
+        checkNotBusy();
         BackupArchive archive = archive();
         return backups.stream()
                 .map(
@@ -196,22 +197,22 @@ public final class BackupRuns implements AutoCloseable {
     }
 
     /**
-     * Notes a restore, which the last start of the node has carried out.
+     * Records a restore that was performed during the node's last start.
      *
-     * @param failure empty: it has worked
+     * @param failure the reason why the restore failed; empty if it succeeded
      */
     public synchronized void restored(RestoreOrder order, String failure) {
         long nowMs = clock.millis();
-        BackupRun begun = history.add(Kind.RESTORE, order.group(), order.folder(), nowMs);
+        BackupRun started = history.add(Kind.RESTORE, order.group(), order.folder(), nowMs);
         end(
                 failure.isEmpty()
-                        ? begun.ended(new BackupSummary(order.position(), 0, 0), 0, "", nowMs)
-                        : begun.failed(failure, nowMs),
+                        ? started.ended(new BackupSummary(order.position(), 0, 0), 0, "", nowMs)
+                        : started.failed(failure, nowMs),
                 order.who(),
                 order.from());
     }
 
-    private void refuseSecond() {
+    private void checkNotBusy() {
         if (isBusy()) {
             throw new ManagementException(
                     Reason.CONFLICT, "Another backup is in progress; retry later");
@@ -219,17 +220,17 @@ public final class BackupRuns implements AutoCloseable {
     }
 
     private BackupRun begin(
-            Kind kind, GroupName group, Path folder, Requester requester, Work work) {
-        BackupRun run = history.add(kind, group.value(), folder.toString(), clock.millis());
-        thread.execute(() -> end(carryOut(run, work), requester.who(), requester.from()));
+            Kind kind, GroupName group, Path directory, Requester requester, Work work) {
+        BackupRun run = history.add(kind, group.value(), directory.toString(), clock.millis());
+        thread.execute(() -> end(execute(run, work), requester.who(), requester.from()));
         return run;
     }
 
-    private BackupRun carryOut(BackupRun begun, Work work) {
-        BackupRun[] run = {begun};
+    private BackupRun execute(BackupRun started, Work work) {
+        BackupRun[] run = {started};
         try {
             Result result =
-                    work.carryOut(
+                    work.execute(
                             (bytes, total) -> {
                                 if (isClosed) {
                                     throw new WaystationException(
@@ -243,17 +244,17 @@ public final class BackupRuns implements AutoCloseable {
         } catch (WaystationException e) {
             return run[0].failed(String.valueOf(e.getMessage()), clock.millis());
         } catch (RuntimeException e) {
-            LOG.error("{} {} failed", begun.kind(), begun.folder(), e);
+            LOG.error("{} {} failed", started.kind(), started.folder(), e);
             return run[0].failed(e.toString(), clock.millis());
         }
     }
 
     private void end(BackupRun ended, String who, String from) {
-        boolean isGood = ended.failure().isEmpty();
-        noteLocation(ended);
+        boolean isSuccess = ended.failure().isEmpty();
+        recordLocation(ended);
         String after = ended.folder() + " position=" + ended.position();
         try {
-            gate.record(
+            guard.record(
                     who,
                     from,
                     ended.kind() + ENDED,
@@ -264,24 +265,24 @@ public final class BackupRuns implements AutoCloseable {
                                     + " bytes="
                                     + ended.bytesTotal()
                                     + (ended.warning().isEmpty() ? "" : " unconfirmed")),
-                    isGood ? ActionGuard.DONE : Reason.FAILED + ": " + ended.failure());
+                    isSuccess ? ActionGuard.DONE : Reason.FAILED + ": " + ended.failure());
         } finally {
             history.update(ended);
         }
 
         // An unconfirmed backup may be stale, so it does not clear an alarm.
         if (ended.kind() == Kind.BACKUP && ended.warning().isEmpty()) {
-            LastBackups.ended(shared, ended.group(), isGood, clock.millis());
+            LastBackups.recordResult(shared, ended.group(), isSuccess, clock.millis());
         }
     }
 
-    private void noteLocation(BackupRun run) {
+    private void recordLocation(BackupRun run) {
         if (run.kind() == Kind.BACKUP && run.state() == BackupRun.State.DONE) {
             location.setNewest(Path.of(run.folder()));
         }
     }
 
-    /** What is under way ends; the folder of a backup is empty then. */
+    /** Aborts the run in progress. The directory of an aborted backup is left empty. */
     @Override
     public void close() {
         isClosed = true;

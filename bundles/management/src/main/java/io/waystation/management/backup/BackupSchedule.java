@@ -31,7 +31,10 @@ public final class BackupSchedule {
     private final InstantSource clock;
     private long nextAttemptNs = System.nanoTime();
 
-    /** After a failure the base may be what is damaged. */
+    /**
+     * Whether the next backup must be full. Set when an incremental backup fails, because its base
+     * may be damaged.
+     */
     private boolean isFullBackupDue;
 
     /** Creates a schedule that keeps a number of backups in a directory. */
@@ -78,8 +81,8 @@ public final class BackupSchedule {
 
     private void backUp(List<GroupName> groups, Path set, @Nullable Path base)
             throws IOException, InterruptedException {
-        List<BackupRun> begun = runs.begin(groups, set, base, SCHEDULE);
-        Optional<String> failure = runs.awaitFailure(begun);
+        List<BackupRun> started = runs.begin(groups, set, base, SCHEDULE);
+        Optional<String> failure = runs.awaitFailure(started);
         if (failure.isEmpty()) {
             failure = runs.awaitFailure(runs.check(runs.archive().in(set), SCHEDULE));
         }
@@ -88,9 +91,9 @@ public final class BackupSchedule {
             sets.delete(set);
             throw new IOException(failure.get());
         }
-        Optional<String> warning = runs.warning(begun);
+        Optional<String> warning = runs.warning(started);
         if (warning.isPresent()) {
-            // It may be stale, so it must not displace a confirmed backup.
+            // An unconfirmed backup may be stale, so it must not displace a confirmed one.
             sets.deleteUnverifiedBefore(set);
             throw new IOException(set + " is kept, but is not confirmed. " + warning.get());
         }

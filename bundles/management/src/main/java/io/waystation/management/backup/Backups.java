@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Backups of the broker groups of this node, for one operator. Any thread. */
+/** Backs up and restores this node's broker groups on behalf of one operator. Thread-safe. */
 public final class Backups {
 
     public static final Action SEE_BACKUPS = Action.of("SEE_BACKUPS", Role.VIEWER);
@@ -30,7 +30,7 @@ public final class Backups {
     public static final Action RESTORE_BACKUP =
             Action.of("RESTORE_BACKUP", Role.ADMINISTRATOR).previewedBy(Role.ADMINISTRATOR);
 
-    /** Instead of a group's name. */
+    /** The group name that selects all groups. */
     public static final String ALL = "all";
 
     /** The strategy of a standalone node. */
@@ -43,7 +43,9 @@ public final class Backups {
     private final Path data;
 
     /**
-     * @param data of this node
+     * Creates the feature for one session.
+     *
+     * @param data this node's data directory
      */
     public Backups(
             ActionContext context, Session session, BackupRuns runs, Nodes.Self self, Path data) {
@@ -60,23 +62,23 @@ public final class Backups {
     }
 
     /**
-     * Begins to back up a group, or {@link #ALL}, while it is written: it goes on by itself, {@link
-     * #list} tells how far it is. Each group gets a folder of its name.
+     * Starts an online backup of one group, or of {@link #ALL}. It runs in the background, and
+     * {@link #list} reports its progress. Each group is written to a subdirectory with its name.
      *
-     * @param folder absolute, on this node; empty, or not there yet
+     * @param directory an absolute path on this node; the directory must be empty or absent
      * @param base an earlier backup of this node with which unchanged files are shared; empty for a
      *     full backup
-     * @throws ManagementException INVALID when it cannot be made, NOT_FOUND when there is no such
-     *     group on this node, CONFLICT while another is under way
+     * @throws ManagementException INVALID if the backup cannot be created there, NOT_FOUND if this
+     *     node has no such group, CONFLICT if another run is in progress
      */
-    public List<BackupRun> create(String group, String folder, String base) {
+    public List<BackupRun> create(String group, String directory, String base) {
         return context.apply(
                 CREATE_BACKUP,
-                new Change(group, "", folder),
+                new Change(group, "", directory),
                 () ->
                         runs.begin(
                                 groups(group),
-                                absolute(folder),
+                                absolute(directory),
                                 base.isEmpty() ? null : existing(base),
                                 requester()));
     }
@@ -87,55 +89,58 @@ public final class Backups {
 
     /** Returns the directory that holds the groups of a backup. */
     private Path existing(String base) {
-        return found(base).getFirst().folder().resolve("..").normalize();
+        return findBackups(base).getFirst().folder().resolve("..").normalize();
     }
 
-    private static Path absolute(String folder) {
-        Path path = Path.of(folder);
+    private static Path absolute(String directory) {
+        Path path = Path.of(directory);
         if (!path.isAbsolute()) {
             throw new ManagementException(
-                    Reason.INVALID, "The directory must be an absolute path: " + folder);
+                    Reason.INVALID, "The directory must be an absolute path: " + directory);
         }
         return path.normalize();
     }
 
     /**
-     * Begins to read all that a folder holds of backups, file by file and message by message: it
-     * goes on by itself, {@link #list} tells how far it is.
+     * Starts verifying every file and message of the backups in a directory. It runs in the
+     * background, and {@link #list} reports its progress.
      *
-     * @param folder absolute, on this node: what {@link #create} was given, or a folder in it
-     * @throws ManagementException INVALID when there is no backup, CONFLICT while another is under
-     *     way
+     * @param directory an absolute path on this node: the directory passed to {@link #create}, or
+     *     one of its subdirectories
+     * @throws ManagementException INVALID if the directory holds no backup, CONFLICT if another run
+     *     is in progress
      */
-    public List<BackupRun> check(String folder) {
+    public List<BackupRun> check(String directory) {
         return context.apply(
                 CHECK_BACKUP,
-                new Change(folder, "", ""),
-                () -> runs.check(found(folder), requester()));
+                new Change(directory, "", ""),
+                () -> runs.check(findBackups(directory), requester()));
     }
 
-    private List<StoredBackup> found(String folder) {
+    private List<StoredBackup> findBackups(String directory) {
         try {
-            return runs.archive().in(absolute(folder));
+            return runs.archive().in(absolute(directory));
         } catch (WaystationException e) {
             throw new ManagementException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         }
     }
 
     /**
-     * What a restore of a backup would do to this node.
+     * Previews the effect of restoring a backup on this node.
      *
-     * @param folder as for {@link #check}
-     * @throws ManagementException INVALID when there is no backup
+     * @param directory the backup's directory, as for {@link #check}
+     * @throws ManagementException INVALID if the directory holds no backup
      */
-    public RestorePlan previewRestore(String folder) {
-        return context.preview(RESTORE_BACKUP, () -> plan(folder));
+    public RestorePlan previewRestore(String directory) {
+        return context.preview(RESTORE_BACKUP, () -> plan(directory));
     }
 
-    private RestorePlan plan(String folder) {
+    private RestorePlan plan(String directory) {
         Map<String, String> strategies = new TreeMap<>();
-        runs.service().strategies().forEach((name, how) -> strategies.put(name.value(), how));
-        List<StoredBackup> backups = found(folder);
+        runs.service()
+                .strategies()
+                .forEach((name, strategy) -> strategies.put(name.value(), strategy));
+        List<StoredBackup> backups = findBackups(directory);
         StoredBackup chosen =
                 backups.stream()
                         .filter(each -> strategies.containsKey(each.origin().group().value()))
@@ -143,34 +148,38 @@ public final class Backups {
                         .orElse(backups.getFirst());
         String group = chosen.origin().group().value();
         return RestorePlan.of(
-                chosen, strategies, self.isAlone(), bytes(data.resolve("groups").resolve(group)));
+                chosen,
+                strategies,
+                self.isStandalone(),
+                bytes(data.resolve("groups").resolve(group)));
     }
 
-    private static long bytes(Path folder) {
-        if (!Files.exists(folder)) {
+    private static long bytes(Path directory) {
+        if (!Files.exists(directory)) {
             return 0;
         }
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             return files.mapToLong(file -> file.toFile().isFile() ? file.toFile().length() : 0)
                     .sum();
         } catch (IOException | UncheckedIOException e) {
-            throw new ManagementException(Reason.FAILED, folder + " cannot be read: " + e, e);
+            throw new ManagementException(Reason.FAILED, directory + " cannot be read: " + e, e);
         }
     }
 
     /**
-     * Has the next start of this node make a backup the data of its group. What came after the
-     * backup is gone then; {@link #list} tells afterwards whether it has worked.
+     * Schedules a restore that replaces a group's data at this node's next start. Data written
+     * after the backup is lost. {@link #list} reports the outcome after the restart.
      *
-     * @param confirmation the name of the group, which the operator has typed
-     * @throws ManagementException INVALID with the obstacle
+     * @param confirmation the group's name, typed by the operator
+     * @throws ManagementException INVALID if a precondition fails or the confirmation does not
+     *     match
      */
-    public void restore(String folder, String confirmation) {
+    public void restore(String directory, String confirmation) {
         context.change(
                 RESTORE_BACKUP,
-                new Change(confirmation, "", folder),
+                new Change(confirmation, "", directory),
                 () -> {
-                    RestorePlan planned = plan(folder);
+                    RestorePlan planned = plan(directory);
                     if (!planned.obstacle().isEmpty()) {
                         throw new ManagementException(Reason.INVALID, planned.obstacle());
                     }
@@ -184,19 +193,19 @@ public final class Backups {
                                     planned.position(),
                                     session.who(),
                                     session.from())
-                            .give(data);
+                            .write(data);
                 });
     }
 
-    private List<GroupName> groups(String wanted) {
+    private List<GroupName> groups(String requested) {
         Map<GroupName, String> strategies = runs.service().strategies();
         List<GroupName> chosen =
                 strategies.keySet().stream()
-                        .filter(name -> wanted.equals(ALL) || wanted.equals(name.value()))
+                        .filter(name -> requested.equals(ALL) || requested.equals(name.value()))
                         .toList();
         if (chosen.isEmpty()) {
             throw new ManagementException(
-                    Reason.NOT_FOUND, "This node has no replica of group " + wanted);
+                    Reason.NOT_FOUND, "This node has no replica of group " + requested);
         }
         return chosen;
     }

@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When each broker group was last backed up, at whichever node; all consoles of the cluster know
- * it. Stateless.
+ * Tracks each broker group's latest backups, on any node, in the shared key-value store. Stateless.
  */
 public final class LastBackups {
 
@@ -23,8 +22,10 @@ public final class LastBackups {
     private LastBackups() {}
 
     /**
-     * @param doneMs when the last good one ended, 0: there was none
-     * @param failedMs when the last one ended that failed, 0: there was none
+     * A group's latest backup times.
+     *
+     * @param doneMs when the last successful backup ended; 0 if there was none
+     * @param failedMs when the last failed backup ended; 0 if there was none
      */
     private record Last(long doneMs, long failedMs) {
         static Last of(KeyValues shared, String group) {
@@ -37,12 +38,12 @@ public final class LastBackups {
         }
     }
 
-    static void ended(KeyValueCache shared, String group, boolean isGood, long nowMs) {
+    static void recordResult(KeyValueCache shared, String group, boolean isSuccess, long nowMs) {
         shared.changeAtLeastHere(
-                seen -> {
-                    Last last = Last.of(seen, group);
+                stored -> {
+                    Last last = Last.of(stored, group);
                     Last next =
-                            isGood
+                            isSuccess
                                     ? new Last(nowMs, last.failedMs())
                                     : new Last(last.doneMs(), nowMs);
                     return Map.of(KEY + group, next.text());
@@ -50,8 +51,8 @@ public final class LastBackups {
     }
 
     /**
-     * @return the groups whose last backup failed, and those whose last good one is too old, with
-     *     its age in hours; 0: there was none
+     * Returns alarms for the groups whose last backup failed or whose last successful backup is too
+     * old. The value of the latter is the age in hours, or 0 if the group was never backed up.
      */
     public static Map<Cause, Long> find(KeyValues shared, List<BrokerGroup> groups, long nowMs) {
         long hoursMax = Setting.BACKUP_HOURS.numberIn(shared);

@@ -12,25 +12,30 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * A backup that the next start of this node makes the data of its group: that takes a closed store.
+ * A request to restore a group from a backup at this node's next start. It is deferred because a
+ * restore needs the store to be closed.
  *
- * @param folder of the backup
- * @param position everything before it is there afterwards
- * @param who wants it
- * @param from the address from which they came
+ * @param folder the backup's directory
+ * @param position the log position up to which data is restored, exclusive
+ * @param who the user who requested the restore
+ * @param from the address from which the request came
  */
 public record RestoreOrder(String group, String folder, long position, String who, String from) {
 
-    /** The launcher looks for it, and adds why it has failed. */
+    /**
+     * The request file. The launcher reads it at startup and adds the reason if the restore fails.
+     */
     private static final String FILE = "restore";
 
     private static final String ENDED = "restore.done";
-    private static final String BETWEEN = " = ";
+    private static final String SEPARATOR = " = ";
 
     /**
-     * @param data of this node
+     * Writes the request file.
+     *
+     * @param data this node's data directory
      */
-    void give(Path data) {
+    void write(Path data) {
         SecretFile.write(
                 data.resolve(FILE),
                 "folder = %s%ngroup = %s%nposition = %s%nwho = %s%nfrom = %s%n"
@@ -38,30 +43,30 @@ public record RestoreOrder(String group, String folder, long position, String wh
     }
 
     /**
-     * Looks whether the last start has carried one out.
+     * Reports and deletes the result of a restore that the last start performed, if there is one.
      *
-     * @param ended gets it once, with why it has failed; empty: it has not
+     * @param ended called once with the request and the failure reason, which is empty on success
      */
-    public static void lookBack(Path data, BiConsumer<RestoreOrder, String> ended) {
+    public static void consumeResult(Path data, BiConsumer<RestoreOrder, String> ended) {
         Path file = data.resolve(ENDED);
         if (!Files.exists(file)) {
             return;
         }
         try {
-            Map<String, String> said = new HashMap<>();
+            Map<String, String> fields = new HashMap<>();
             for (String line : Files.readAllLines(file)) {
-                String[] parts = line.split(BETWEEN, 2);
-                said.put(parts[0], parts.length > 1 ? parts[1] : "");
+                String[] parts = line.split(SEPARATOR, 2);
+                fields.put(parts[0], parts.length > 1 ? parts[1] : "");
             }
             Files.delete(file);
             ended.accept(
                     new RestoreOrder(
-                            said.getOrDefault("group", ""),
-                            said.getOrDefault("folder", ""),
-                            Long.parseLong(said.getOrDefault("position", "0")),
-                            said.getOrDefault("who", ""),
-                            said.getOrDefault("from", "")),
-                    said.getOrDefault("failure", ""));
+                            fields.getOrDefault("group", ""),
+                            fields.getOrDefault("folder", ""),
+                            Long.parseLong(fields.getOrDefault("position", "0")),
+                            fields.getOrDefault("who", ""),
+                            fields.getOrDefault("from", "")),
+                    fields.getOrDefault("failure", ""));
         } catch (IOException e) {
             throw new ManagementException(Reason.FAILED, file + " cannot be used: " + e, e);
         }

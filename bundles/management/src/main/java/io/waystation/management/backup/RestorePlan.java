@@ -5,16 +5,16 @@ import io.waystation.spi.store.StoredBackup;
 import java.util.Map;
 
 /**
- * A restore, before it is made.
+ * The preview of a restore.
  *
- * @param folder of the backup
- * @param group whose data it becomes
- * @param node on which it was made
- * @param madeMs when that was begun, ms since 1970
- * @param bytes of the backup
- * @param position everything of the group's log before it is there afterwards
- * @param replacedBytes of the data that is deleted
- * @param obstacle why it cannot be, for people; empty: it can
+ * @param folder the backup's directory
+ * @param group the group whose data is replaced
+ * @param node the node on which the backup was created
+ * @param madeMs when the backup started, in epoch milliseconds
+ * @param bytes the size of the backup
+ * @param position the log position up to which data is restored, exclusive
+ * @param replacedBytes the size of the current data, which is deleted
+ * @param obstacle the failed precondition, in human-readable form; empty if the restore is possible
  */
 public record RestorePlan(
         String folder,
@@ -27,14 +27,16 @@ public record RestorePlan(
         String obstacle) {
 
     /**
-     * @param strategies of the groups of this node
-     * @param isAlone whether it belongs to no cluster
-     * @param replacedBytes of the data of the group
+     * Plans the restore of a backup.
+     *
+     * @param strategies the replication strategy of each group on this node
+     * @param isStandalone whether this node is standalone
+     * @param replacedBytes the size of the group's current data
      */
     static RestorePlan of(
             StoredBackup backup,
             Map<String, String> strategies,
-            boolean isAlone,
+            boolean isStandalone,
             long replacedBytes) {
         String group = backup.origin().group().value();
         return new RestorePlan(
@@ -45,11 +47,12 @@ public record RestorePlan(
                 backup.summary().bytes(),
                 backup.summary().position(),
                 replacedBytes,
-                obstacle(group, strategies, isAlone));
+                obstacle(group, strategies, isStandalone));
     }
 
-    private static String obstacle(String group, Map<String, String> strategies, boolean isAlone) {
-        if (!isAlone) {
+    private static String obstacle(
+            String group, Map<String, String> strategies, boolean isStandalone) {
+        if (!isStandalone) {
             return "a cluster is restored with all nodes stopped: run 'waystation backup restore'"
                     + " on each of them";
         }

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The scheduled backups of one node: directories named {@code NODE-TIME}. Everything else beside
- * them is left alone.
+ * The scheduled backups of one node, which are directories named {@code NODE-TIME} below {@code
+ * root}. Other entries in {@code root} are ignored.
  */
 record ScheduledSets(Path root, String node) {
     private static final DateTimeFormatter TIME =
@@ -33,14 +33,19 @@ record ScheduledSets(Path root, String node) {
         return TIME.parse(set.getFileName().toString().substring(node.length() + 1), Instant::from);
     }
 
-    /** Returns the newest verified backup, ignoring those that a wrong clock has dated later. */
+    /**
+     * Returns the newest verified backup, ignoring backups dated in the future by a wrong clock.
+     */
     Optional<Path> latest(Instant now) throws IOException {
         return newestFirst().stream()
                 .filter(set -> isVerified(set) && !timeOf(set).isAfter(now))
                 .findFirst();
     }
 
-    /** Marks a backup as verified. Then deletes the older ones that are incomplete or too many. */
+    /**
+     * Marks a backup as verified, then deletes older backups that are unverified or exceed the
+     * number to keep.
+     */
     void complete(Path newest, int keep) throws IOException {
         DurableFiles.replace(newest.resolve(VERIFIED), "");
         deleteUnverifiedBefore(newest);

@@ -96,7 +96,8 @@ public final class BulkResend {
     }
 
     /**
-     * Resends the dead letters that are pending now; those that fail again wait for the next run.
+     * Resends the dead letters that are currently pending. Messages that are dead-lettered again
+     * are left for the next run.
      */
     public ResendResult resendDeadLetters(String group, Progress progress) {
         return context.apply(

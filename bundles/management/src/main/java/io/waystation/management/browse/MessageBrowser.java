@@ -91,7 +91,10 @@ public final class MessageBrowser {
                 offsets.lastUpdateMs());
     }
 
-    /** A dead-letter topic is created with its first message and counts as empty until then. */
+    /**
+     * Returns whether the topic exists, and throws if a regular topic does not. A dead-letter topic
+     * is created with its first message and counts as empty until then.
+     */
     private boolean exists(String topic) {
         boolean exists = cluster.hasTopic(topic);
         if (!exists && !Names.isDlqTopic(topic)) {
@@ -134,7 +137,11 @@ public final class MessageBrowser {
         return new Selection(query, QueueRange.encode(ranges), messages);
     }
 
-    /** {@code stored} is null for a queue that only a slave serves. */
+    /**
+     * Resolves the query to an offset range in one queue.
+     *
+     * @param stored the queue's offsets; null for a queue that only a slave serves
+     */
     private QueueRange range(MessageQuery query, MessageQueue queue, @Nullable TopicOffset stored) {
         long from = stored == null ? puller().minOffset(queue) : stored.minOffset();
         long to = stored == null ? puller().maxOffset(queue) : stored.maxOffset();

@@ -27,7 +27,8 @@ final class MessagePager {
     private static final int POSITION_DIGITS = 16;
 
     /**
-     * The log position, in fixed-width hexadecimal, orders messages stored in the same millisecond.
+     * A buffered message. Its log position, in fixed-width hexadecimal, orders messages stored in
+     * the same millisecond.
      */
     private record Entry(MessageSummary summary, String position, int chars, boolean matches) {}
 
@@ -131,7 +132,10 @@ final class MessagePager {
         }
     }
 
-    /** Brokers only read forward, and a gap can span millions of offsets, so this bisects. */
+    /**
+     * Removes the offset gap at the end of a range by binary search, because brokers only read
+     * forward and a gap can span millions of offsets.
+     */
     private QueueRange withoutTrailingGap(QueueRange range) {
         QueueRange unknown = range;
         while (!unknown.isEmpty()) {

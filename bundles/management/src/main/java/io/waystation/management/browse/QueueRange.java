@@ -39,6 +39,8 @@ record QueueRange(MessageQueue queue, long from, long to) {
     }
 
     /**
+     * Parses a cursor into its ranges.
+     *
      * @throws IllegalArgumentException if the cursor is malformed
      */
     static List<QueueRange> decode(String topic, String cursor) {

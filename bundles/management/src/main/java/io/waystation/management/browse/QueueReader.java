@@ -28,7 +28,9 @@ interface QueueReader {
         return (range, max) -> pull(puller, range, max).stream().map(FoundMessage::of).toList();
     }
 
-    /** Like {@link #read}, but leaves the bodies as they are stored. */
+    /**
+     * Reads the first messages of a range like {@link #read}, but returns their bodies undecoded.
+     */
     static List<ReceivedMessage> pull(Puller puller, QueueRange range, int max) {
         long offset = range.from();
         while (offset < range.to()) {

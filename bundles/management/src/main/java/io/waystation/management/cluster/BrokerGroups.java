@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Broker groups of the cluster, for one operator. Any thread. */
+/** Inspects and changes the cluster's broker groups on behalf of one operator. Thread-safe. */
 public final class BrokerGroups {
 
     public static final Action HAND_OVER =
@@ -36,7 +36,9 @@ public final class BrokerGroups {
 
     public static final Action SEE_BROKER_GROUPS = Action.of("SEE_BROKER_GROUPS", Role.VIEWER);
 
-    /** More than a replica takes that gives its mastership to one that is in sync. */
+    /**
+     * Timeout for a change to take effect. It exceeds the time of a handover to an in-sync replica.
+     */
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private final ActionContext context;
@@ -46,7 +48,9 @@ public final class BrokerGroups {
     private final Supplier<Set<String>> nodes;
 
     /**
-     * @param nodes of the cluster that are known now
+     * Creates the feature for one session.
+     *
+     * @param nodes supplies the ids of the currently known nodes
      */
     public BrokerGroups(
             ActionContext context,
@@ -61,15 +65,15 @@ public final class BrokerGroups {
         this.nodes = nodes;
     }
 
-    /** By name. */
+    /** Returns all broker groups, sorted by name. */
     public List<BrokerGroup> list() {
         return context.read(SEE_BROKER_GROUPS, () -> reader.read().groups());
     }
 
     /**
-     * One group.
+     * Returns the named group.
      *
-     * @throws ManagementException NOT_FOUND when there is none of that name
+     * @throws ManagementException NOT_FOUND if there is no such group
      */
     public BrokerGroup get(String name) {
         return context.read(SEE_BROKER_GROUPS, () -> current(name));
@@ -90,9 +94,10 @@ public final class BrokerGroups {
     }
 
     /**
-     * The last changes of a group's master, the newest first; none on a node that is alone.
+     * Returns a group's recent master changes, newest first. The list is empty on a standalone
+     * node.
      *
-     * @throws ManagementException NOT_FOUND when there is no such group
+     * @throws ManagementException NOT_FOUND if there is no such group
      */
     public List<RoleChange> history(String name) {
         return context.read(
@@ -109,20 +114,20 @@ public final class BrokerGroups {
     }
 
     /**
-     * What a hand-over would do. Nothing that was acknowledged is lost; a producer's send that
-     * meets the change is refused with a retryable code, and its retry reaches the new master.
+     * Previews a handover. A handover loses no acknowledged message: a send that arrives during it
+     * is rejected with a retryable code, and its retry reaches the new master.
      */
     public HandOver previewHandOver(String group, String node) {
         return context.preview(HAND_OVER, () -> HandOver.of(current(group), node));
     }
 
     /**
-     * Makes another node master of a group: the master stops taking messages, the other has all of
-     * its log by then, and takes over. Waits until it has, ten seconds at most.
+     * Makes another node the master of a group. The current master stops accepting messages, and
+     * the target takes over once it has the entire log. Waits up to ten seconds for the handover.
      *
-     * @return the group afterwards
-     * @throws ManagementException INVALID when the node cannot become master, and says why; FAILED
-     *     when it did not come about: the master goes on then
+     * @return the group after the handover
+     * @throws ManagementException INVALID if the node cannot become master; FAILED if the handover
+     *     did not complete, in which case the current master continues
      */
     public BrokerGroup handOver(String group, String node) {
         return handOver(group, node, Election.Cause.HANDED_OVER);
@@ -136,17 +141,17 @@ public final class BrokerGroups {
                     BrokerGroup before = current(group);
                     HandOver planned = HandOver.of(before, node);
                     planned.check();
-                    BrokerGroup after = carryOut(before, planned);
+                    BrokerGroup after = execute(before, planned);
                     controller.explain(after.name(), after.term(), cause);
                     return after;
                 });
     }
 
     /**
-     * What it would cost to go on without the replicas that have every message, when none of them
-     * can be reached.
+     * Previews the message loss of an unclean election, for use when no in-sync replica is
+     * reachable.
      *
-     * @param node that shall be master; empty for the one that has most
+     * @param node the node to elect; empty for the replica with the longest log
      */
     public UncleanElection previewUncleanElection(String group, String node) {
         return context.preview(ELECT_UNCLEAN, () -> unclean(group, node));
@@ -163,13 +168,13 @@ public final class BrokerGroups {
     }
 
     /**
-     * Elects a master that may lack messages. What is lost goes to quarantine where a missing
-     * replica comes back. Waits until there is a master, ten seconds at most.
+     * Elects a master that may lack messages. The lost messages are quarantined when a missing
+     * replica returns. Waits up to ten seconds for a master.
      *
-     * @param node as in {@link #previewUncleanElection}
-     * @return the group afterwards
-     * @throws ManagementException INVALID when it cannot be or need not, and says why; FAILED when
-     *     it did not come about
+     * @param node the node to elect; empty for the replica with the longest log
+     * @return the group after the election
+     * @throws ManagementException INVALID if the election is impossible or unnecessary; FAILED if
+     *     it did not complete
      */
     public BrokerGroup electUnclean(String group, String node) {
         return context.apply(
@@ -183,7 +188,7 @@ public final class BrokerGroups {
                 });
     }
 
-    private BrokerGroup carryOut(BrokerGroup group, HandOver planned) {
+    private BrokerGroup execute(BrokerGroup group, HandOver planned) {
         if (group.knowledge() == BrokerGroup.Knowledge.SELF_ELECTED) {
             controller.orderHandOver(planned.group(), planned.from(), planned.to());
             return awaitMaster(planned);
@@ -193,15 +198,15 @@ public final class BrokerGroups {
     }
 
     /**
-     * What it takes to give a group a replica on another node.
+     * Previews adding a replica to a group.
      *
-     * @param node empty: the one that fits best
+     * @param node the target node; empty to choose the best one
      */
     public ReplicaChange previewAddReplica(String group, String node) {
         return context.preview(ADD_REPLICA, () -> adding(reader.read(), group, node));
     }
 
-    /** What it takes to take the replica of a group from a node. */
+    /** Previews removing a group's replica from a node. */
     public ReplicaChange previewRemoveReplica(String group, String node) {
         return context.preview(REMOVE_REPLICA, () -> ReplicaChange.removing(current(group), node));
     }
@@ -224,13 +229,13 @@ public final class BrokerGroups {
     }
 
     /**
-     * Gives a group a replica on another node. It begins empty, gets everything from the master
-     * while sends go on, and is in the in-sync set when it has it.
+     * Adds a replica to a group. The replica starts empty, catches up from the master while sends
+     * continue, and then joins the in-sync set.
      *
-     * @param node empty: the one that fits best
-     * @return the group when the controller knows the new member
-     * @throws ManagementException INVALID when it cannot be, and says why; CONFLICT when the
-     *     configuration document was changed meanwhile; FAILED when it takes longer
+     * @param node the target node; empty to choose the best one
+     * @return the group once the controller lists the new member
+     * @throws ManagementException INVALID if a precondition fails; CONFLICT if the configuration
+     *     document was changed concurrently; FAILED on timeout
      */
     public BrokerGroup addReplica(String group, String node) {
         return context.apply(
@@ -238,16 +243,16 @@ public final class BrokerGroups {
                 new Change(group, "", "replica on " + (node.isEmpty() ? "any node" : node)),
                 () -> {
                     GroupReader.Reading reading = reader.read();
-                    return carryOut(reading, adding(reading, group, node));
+                    return execute(reading, adding(reading, group, node));
                 });
     }
 
     /**
-     * Takes the replica of a group from a node: it hands over if it is master, leaves the in-sync
-     * set, and its node closes it and keeps its data aside.
+     * Removes a group's replica from a node. The replica hands over if it is the master and leaves
+     * the in-sync set; its node then closes it and moves its data aside.
      *
      * @return the group without that member
-     * @throws ManagementException as {@link #addReplica}
+     * @throws ManagementException for the same reasons as {@link #addReplica}
      */
     public BrokerGroup removeReplica(String group, String node) {
         return context.apply(
@@ -255,11 +260,11 @@ public final class BrokerGroups {
                 new Change(group, "replica on " + node, ""),
                 () -> {
                     GroupReader.Reading reading = reader.read();
-                    return carryOut(reading, ReplicaChange.removing(find(reading, group), node));
+                    return execute(reading, ReplicaChange.removing(find(reading, group), node));
                 });
     }
 
-    private BrokerGroup carryOut(GroupReader.Reading reading, ReplicaChange planned) {
+    private BrokerGroup execute(GroupReader.Reading reading, ReplicaChange planned) {
         planned.check();
         configuration.changeFor(
                 reading,
@@ -272,7 +277,10 @@ public final class BrokerGroups {
                         .formatted(planned.group(), planned.members()));
     }
 
-    /** Replicas that elect by themselves tell nobody how it ended: they are looked at. */
+    /**
+     * Polls until the target is master, because a group that elects its own master does not report
+     * the result of a handover.
+     */
     private BrokerGroup awaitMaster(HandOver ordered) {
         return await(
                 ordered.group(),
@@ -280,10 +288,10 @@ public final class BrokerGroups {
                 "Group " + ordered.group() + " was not handed over");
     }
 
-    private BrokerGroup await(String group, Predicate<BrokerGroup> isDone, String otherwise) {
+    private BrokerGroup await(String group, Predicate<BrokerGroup> isDone, String timeoutMessage) {
         BrokerGroup now = Polling.until(() -> current(group), isDone, CHANGE_NS_MAX);
         if (!isDone.test(now)) {
-            throw new ManagementException(Reason.FAILED, otherwise);
+            throw new ManagementException(Reason.FAILED, timeoutMessage);
         }
         return now;
     }

@@ -5,16 +5,16 @@ import io.waystation.management.connect.Replica;
 
 import java.util.List;
 
-/** What it takes that a node is master of nothing, and stays so. */
+/** Plans the handovers that move all masters off a node that is being drained. */
 public final class Drain {
 
     private Drain() {}
 
     /**
-     * A hand-over for each group of which the node is master; and an obstacle for each of which it
-     * has a replica that nobody else could be master of.
+     * Returns a handover for each group whose master is the node, and an impossible handover for
+     * each of the node's groups that has no other electable replica.
      *
-     * @param groups all of the cluster
+     * @param groups all groups of the cluster
      */
     public static List<HandOver> plan(List<BrokerGroup> groups, String node) {
         return groups.stream()

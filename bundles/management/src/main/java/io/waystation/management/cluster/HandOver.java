@@ -6,11 +6,12 @@ import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.Replica;
 
 /**
- * A planned change of a group's master, before it is made.
+ * A planned change of a group's master.
  *
- * @param from node that is master now; empty: there is none
- * @param to node that will be
- * @param obstacle why it cannot be, for people; empty: it can
+ * @param from the current master's node; empty if the group has no master
+ * @param to the node that is to become master
+ * @param obstacle the failed precondition, in human-readable form; empty if the handover is
+ *     possible
  */
 public record HandOver(String group, String from, String to, String obstacle) {
 
@@ -55,7 +56,9 @@ public record HandOver(String group, String from, String to, String obstacle) {
     }
 
     /**
-     * @throws ManagementException INVALID with the obstacle
+     * Checks that the handover is possible.
+     *
+     * @throws ManagementException INVALID with the failed precondition
      */
     public void check() {
         if (!isPossible()) {

@@ -9,22 +9,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Spreads masters over nodes: no node is to be master of two groups more than another that could
- * take one of them. Each group moves once at most.
+ * Plans a rebalancing of masters, so that no node leads two or more groups more than another node
+ * that could take one of them over. Each group moves at most once.
  */
 public final class MasterBalance {
 
-    /** How many groups each node is master of; changes with what is planned. */
-    private final Map<String, Integer> mastered = new HashMap<>();
+    /** The number of groups that each node is master of, including the handovers planned so far. */
+    private final Map<String, Integer> masterCounts = new HashMap<>();
 
-    private final List<BrokerGroup> left;
+    private final List<BrokerGroup> unmoved;
 
     private MasterBalance(List<BrokerGroup> groups) {
-        left = new ArrayList<>(groups);
-        groups.forEach(group -> mastered.merge(group.master(), 1, Integer::sum));
+        unmoved = new ArrayList<>(groups);
+        groups.forEach(group -> masterCounts.merge(group.master(), 1, Integer::sum));
     }
 
-    /** The hand-overs that it takes; none when masters are spread, as far as replicas allow. */
+    /**
+     * Returns the handovers that balance the masters. The list is empty if they are as balanced as
+     * the replicas allow.
+     */
     public static List<HandOver> plan(List<BrokerGroup> groups) {
         MasterBalance balance = new MasterBalance(groups);
         List<HandOver> planned = new ArrayList<>();
@@ -34,33 +37,35 @@ public final class MasterBalance {
         return planned;
     }
 
-    /** The one that helps most; of those, one to the preferred master of its group. */
+    /**
+     * Plans the handover that reduces the imbalance most. Ties go to the group's preferred master.
+     */
     private Optional<HandOver> next() {
         HandOver best = null;
-        int most = 0;
-        for (BrokerGroup group : left) {
+        int bestGain = 0;
+        for (BrokerGroup group : unmoved) {
             for (String member : group.members()) {
                 int difference = count(group.master()) - count(member);
                 int gain = 2 * difference + (member.equals(group.members().getFirst()) ? 1 : 0);
                 HandOver planned = HandOver.of(group, member);
-                if (difference > 1 && gain > most && planned.isPossible()) {
-                    most = gain;
+                if (difference > 1 && gain > bestGain && planned.isPossible()) {
+                    bestGain = gain;
                     best = planned;
                 }
             }
         }
         Optional<HandOver> found = Optional.ofNullable(best);
-        found.ifPresent(this::take);
+        found.ifPresent(this::account);
         return found;
     }
 
-    private void take(HandOver planned) {
-        left.removeIf(group -> group.name().equals(planned.group()));
-        mastered.merge(planned.from(), -1, Integer::sum);
-        mastered.merge(planned.to(), 1, Integer::sum);
+    private void account(HandOver planned) {
+        unmoved.removeIf(group -> group.name().equals(planned.group()));
+        masterCounts.merge(planned.from(), -1, Integer::sum);
+        masterCounts.merge(planned.to(), 1, Integer::sum);
     }
 
     private int count(String node) {
-        return mastered.getOrDefault(node, 0);
+        return masterCounts.getOrDefault(node, 0);
     }
 }

@@ -3,19 +3,19 @@ package io.waystation.management.cluster;
 import java.util.List;
 
 /**
- * A node of the cluster, as far as this node knows of it.
+ * A node of the cluster, as seen from this node.
  *
- * @param zone in which it stands; empty: unknown
- * @param roles as registered; at feature level 1, of other nodes only {@code broker}, where they
- *     have a replica
- * @param address on which it speaks to other nodes, {@code host:port}; empty where a node is alone
- * @param version of the appliance on it; empty: unknown
- * @param startedMs when it was started, in ms since 1970; 0: unknown
- * @param voter whether it votes in the controller
- * @param leader whether it leads the controller now
- * @param drained whether it is not to be master of anything
- * @param mastered broker groups of which it is master
- * @param hosted broker groups of which it has a replica
+ * @param zone the node's zone; empty if unknown
+ * @param roles the registered roles. At feature level 1, other nodes show only {@code broker}, and
+ *     only if they host a replica
+ * @param address the {@code host:port} for traffic between nodes; empty on a standalone node
+ * @param version the node's software version; empty if unknown
+ * @param startedMs the node's start time in epoch milliseconds; 0 if unknown
+ * @param voter whether the node is a controller voter
+ * @param leader whether the node is the controller leader
+ * @param drained whether the node is excluded from being a master
+ * @param mastered the broker groups whose master is on this node
+ * @param hosted the broker groups that have a replica on this node
  */
 public record Node(
         String id,
@@ -31,13 +31,15 @@ public record Node(
         List<String> mastered,
         List<String> hosted) {
 
-    /** Whether it runs. */
+    /** The reachability of a node. */
     public enum State {
-        /** It answers. */
+        /** The node responds. */
         UP,
-        /** None of its replicas responds; or it has none and is not connected. */
+        /**
+         * None of the node's replicas responds, or the node has no replicas and is not connected.
+         */
         SILENT,
-        /** Reported only by earlier releases. */
+        /** The state is unknown. Only earlier releases report this value. */
         UNKNOWN
     }
 

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Nodes of the cluster, for one operator. Any thread. */
+/** Lists, drains and restarts the cluster's nodes on behalf of one operator. Thread-safe. */
 public final class Nodes {
 
     public static final Action SEE_NODES = Action.of("SEE_NODES", Role.VIEWER);
@@ -39,7 +39,7 @@ public final class Nodes {
 
     private static final String BROKER = "broker";
 
-    /** More than the controller takes for two tries at each group. */
+    /** Timeout for a drain. It allows the controller two handover attempts per group. */
     private static final long DRAIN_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final ActionContext context;
@@ -50,9 +50,9 @@ public final class Nodes {
     private final Self self;
 
     /**
-     * The node that this runs on.
+     * Describes the local node.
      *
-     * @param cluster all nodes that are known now, each with its address
+     * @param cluster supplies the address of each currently known node, by id
      */
     public record Self(
             String id,
@@ -61,13 +61,13 @@ public final class Nodes {
             String version,
             Supplier<Map<String, String>> cluster) {
 
-        /** Address by id; the one of a node that is alone is empty. */
+        /** Returns the address of each node, by id. A standalone node's address is empty. */
         public Map<String, String> addresses() {
             return cluster.get();
         }
 
-        /** Whether it belongs to no cluster. */
-        public boolean isAlone() {
+        /** Returns whether this node belongs to no cluster. */
+        public boolean isStandalone() {
             return addresses().values().stream().allMatch(String::isEmpty);
         }
     }
@@ -87,7 +87,7 @@ public final class Nodes {
         this.self = self;
     }
 
-    /** By name. */
+    /** Returns all nodes, sorted by id. */
     public List<Node> list() {
         return context.read(
                 SEE_NODES,
@@ -100,12 +100,12 @@ public final class Nodes {
     }
 
     /**
-     * Hands over every group of which a node is master, one after the other, each to a replica that
-     * is in sync. It can be elected again afterwards.
+     * Hands over every group whose master is the node, one at a time, each to an in-sync replica.
+     * The node remains electable.
      *
-     * @param progress hears of each before the next one begins; of one that was not handed over
-     *     with the obstacle
-     * @throws ManagementException NOT_FOUND when there is no such node
+     * @param progress receives each result before the next handover starts; a failed handover
+     *     carries its reason as the {@code obstacle}
+     * @throws ManagementException NOT_FOUND if there is no such node
      */
     public void handOver(String node, Consumer<HandOver> progress) {
         check(node);
@@ -115,19 +115,19 @@ public final class Nodes {
                 .forEach(progress);
     }
 
-    /** The hand-overs that would spread masters over the nodes; none when they are. */
+    /** Returns the handovers that would rebalance the masters, or none if they are balanced. */
     public List<HandOver> previewBalance() {
         return MasterBalance.plan(groups.list());
     }
 
     /**
-     * Spreads masters over the nodes, one hand-over after the other.
+     * Rebalances the masters across the nodes, one handover at a time.
      *
-     * @param progress as that of {@link #handOver}
+     * @param progress receives each result, as in {@link #handOver}
      */
     public void balance(Consumer<HandOver> progress) {
         previewBalance().stream()
-                .map(planned -> carryOut(planned, Election.Cause.BALANCED))
+                .map(planned -> execute(planned, Election.Cause.BALANCED))
                 .forEach(progress);
     }
 
@@ -136,12 +136,12 @@ public final class Nodes {
                 .map(member -> HandOver.of(group, member))
                 .filter(HandOver::isPossible)
                 .findFirst()
-                .map(planned -> carryOut(planned, Election.Cause.HANDED_OVER))
+                .map(planned -> execute(planned, Election.Cause.HANDED_OVER))
                 .orElseGet(
                         () -> new HandOver(group.name(), node, "", "no other replica is in sync"));
     }
 
-    private HandOver carryOut(HandOver planned, Election.Cause cause) {
+    private HandOver execute(HandOver planned, Election.Cause cause) {
         try {
             BrokerGroup unused = groups.handOver(planned.group(), planned.to(), cause);
             return planned;
@@ -160,10 +160,9 @@ public final class Nodes {
     }
 
     /**
-     * What draining a node would do: the groups that it would hand over, and what stands in the way
-     * of it.
+     * Previews a drain: returns the handovers that it would perform, with any failed preconditions.
      *
-     * @throws ManagementException NOT_FOUND when there is no such node
+     * @throws ManagementException NOT_FOUND if there is no such node
      */
     public List<HandOver> previewDrain(String node) {
         check(node);
@@ -171,13 +170,14 @@ public final class Nodes {
     }
 
     /**
-     * Keeps a node from being master of anything until {@link #undrain}, through restarts of
-     * whatever node: the controller has it hand over what it is master of. Waits until it has, some
-     * seconds at most; the controller goes on after that.
+     * Excludes a node from being a master until {@link #undrain} is called, even across restarts.
+     * The controller hands over the node's groups. This method waits a few seconds for that; the
+     * controller keeps retrying afterwards.
      *
-     * @return the groups that it was master of; those of which it still is with an obstacle
-     * @throws ManagementException NOT_FOUND when there is no such node, INVALID when a group would
-     *     have nobody else, CONFLICT when the configuration document was changed meanwhile
+     * @return one handover per group whose master was the node; an unfinished one has an {@code
+     *     obstacle}
+     * @throws ManagementException NOT_FOUND if there is no such node, INVALID if a group has no
+     *     other electable replica, CONFLICT if the configuration document was changed concurrently
      */
     public List<HandOver> drain(String node) {
         check(node);
@@ -195,10 +195,10 @@ public final class Nodes {
     }
 
     /**
-     * Lets a node be master again; it becomes it by election or hand-over.
+     * Makes a drained node eligible as a master again, through later elections or handovers.
      *
-     * @throws ManagementException NOT_FOUND when there is no such node, CONFLICT when the
-     *     configuration document was changed meanwhile
+     * @throws ManagementException NOT_FOUND if there is no such node, CONFLICT if the configuration
+     *     document was changed concurrently
      */
     public void undrain(String node) {
         check(node);
@@ -211,10 +211,10 @@ public final class Nodes {
     }
 
     /**
-     * What a restart of a node would mean for each broker group of which it has a replica.
+     * Previews the effect of restarting a node on each broker group that has a replica there.
      *
-     * @throws ManagementException NOT_FOUND when there is no such node, FAILED when that is not
-     *     known now
+     * @throws ManagementException NOT_FOUND if there is no such node, FAILED if the cluster's state
+     *     is currently unavailable
      */
     public List<RestartEffect> previewRestart(String node) {
         check(node);
@@ -222,11 +222,10 @@ public final class Nodes {
     }
 
     /**
-     * Has a node restart within a second: it hands over what it is master of, stops, and comes back
-     * by itself.
+     * Triggers a node's restart within a second. The node hands over its groups, stops and starts
+     * again automatically.
      *
-     * @throws ManagementException NOT_FOUND when there is no such node, FAILED when it cannot be
-     *     reached
+     * @throws ManagementException NOT_FOUND if there is no such node, FAILED if it is unreachable
      */
     public void restart(String node) {
         check(node);
@@ -237,9 +236,9 @@ public final class Nodes {
     }
 
     private List<HandOver> awaitDrained(List<HandOver> planned, String node) {
-        List<String> stay = Polling.until(() -> mastered(node), List::isEmpty, DRAIN_NS_MAX);
+        List<String> remaining = Polling.until(() -> mastered(node), List::isEmpty, DRAIN_NS_MAX);
         return planned.stream()
-                .map(each -> stay.contains(each.group()) ? late(each) : each)
+                .map(each -> remaining.contains(each.group()) ? timedOut(each) : each)
                 .toList();
     }
 
@@ -250,7 +249,7 @@ public final class Nodes {
                         .toList());
     }
 
-    private static HandOver late(HandOver planned) {
+    private static HandOver timedOut(HandOver planned) {
         return new HandOver(
                 planned.group(),
                 planned.from(),

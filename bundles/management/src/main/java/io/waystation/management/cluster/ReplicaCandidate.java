@@ -9,19 +9,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node that could have a further replica of a group. In which zone one stands is known of those
- * that have a replica of any group.
+ * A node that could host another replica of a group. A node's zone is known only if it already
+ * hosts a replica of some group.
  *
- * @param zone empty: unknown
- * @param replicas of all groups on it
+ * @param zone the node's zone; empty if unknown
+ * @param replicas the number of replicas of all groups on the node
  */
 record ReplicaCandidate(String node, String zone, long replicas) {
 
     /**
-     * The best one: in a zone that has no replica of the group yet, and of those with the fewest
-     * replicas. Empty when each node that answers has one.
+     * Chooses the node for a new replica, preferring a zone without a replica of the group and then
+     * the node with the fewest replicas. Returns empty if every eligible node already hosts the
+     * group.
      *
-     * @param all groups of the cluster
+     * @param all all groups of the cluster
      */
     static Optional<String> choose(
             BrokerGroup group, List<BrokerGroup> all, Collection<String> nodes) {
@@ -37,17 +38,19 @@ record ReplicaCandidate(String node, String zone, long replicas) {
                 .map(ReplicaCandidate::node);
     }
 
-    /** Empty when no replica of the node answers, or no master is wanted there. */
+    /**
+     * Returns the node as a candidate, or empty if none of its replicas responds or it is drained.
+     */
     private static Optional<ReplicaCandidate> of(String node, List<BrokerGroup> all) {
         List<Replica> replicas =
                 all.stream()
                         .flatMap(group -> group.replicas().stream())
                         .filter(replica -> replica.node().equals(node))
                         .toList();
-        boolean isSilent =
+        boolean isUnreachable =
                 !replicas.isEmpty()
                         && replicas.stream().allMatch(each -> each.state() == Replica.State.SILENT);
-        if (isSilent || replicas.stream().anyMatch(Replica::drained)) {
+        if (isUnreachable || replicas.stream().anyMatch(Replica::drained)) {
             return Optional.empty();
         }
         String zone =

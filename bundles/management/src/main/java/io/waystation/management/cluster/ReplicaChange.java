@@ -9,16 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A replica that a group is to get or to lose, before that is done.
+ * The preview of adding a replica to a group or removing one.
  *
- * @param members nodes that have one afterwards, the preferred master first
- * @param obstacle why it cannot be, for people; empty: it can
- * @param warning a risk of a change that is possible; empty if there is none
+ * @param members the nodes that host a replica afterwards, preferred master first
+ * @param obstacle the failed precondition, in human-readable form; empty if the change is possible
+ * @param warning the risk of a possible change; empty if there is none
  */
 public record ReplicaChange(
         String group, String node, List<String> members, String obstacle, String warning) {
 
-    /** Strategy whose promise needs a number of replicas in sync. */
+    /** The strategy that requires {@code minInSync} in-sync replicas for writes. */
     private static final String SYNC = "sync";
 
     public ReplicaChange {
@@ -123,7 +123,9 @@ public record ReplicaChange(
     }
 
     /**
-     * @throws ManagementException INVALID with the obstacle
+     * Checks that the change is possible.
+     *
+     * @throws ManagementException INVALID with the failed precondition
      */
     void check() {
         if (!isPossible()) {

@@ -29,12 +29,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has nodes restart: this one, and others by a word to the same part there. They also tell each
- * other since when they run, by which one sees that a restart is over. On every node, with a
- * console or without. Any thread.
+ * Restarts this node, or another node by sending a message to its coordinator. Coordinators also
+ * exchange their start times, from which callers detect that a restart has completed. Runs on every
+ * node, with or without a console. Thread-safe.
  *
- * <p>A message is the time of the sender's start, in ms since 1970, and behind a blank who wants
- * the receiver to restart; nobody does where nothing follows.
+ * <p>A message holds the sender's start time in epoch milliseconds, a space, and the user who
+ * requests the receiver's restart. If the user is empty, no restart is requested.
  */
 @Component(service = RestartCoordinator.class, immediate = true)
 public final class RestartCoordinator implements ChannelListener {
@@ -42,11 +42,13 @@ public final class RestartCoordinator implements ChannelListener {
     private static final Logger LOG = LoggerFactory.getLogger(RestartCoordinator.class);
     private static final String CHANNEL = "restart";
 
-    /** What the launcher offers. */
+    /** The service filter for the launcher's restart hook. */
     private static final String RESTART = "(waystation.node=restart)";
 
-    /** So that whoever asked gets an answer before the console is stopped, too. */
-    private static final Executor SOON = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+    /**
+     * Delays the local restart, so that the caller receives a response before the console stops.
+     */
+    private static final Executor DELAYED = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
     private final BundleContext context;
     private final NodeTransport transport;
@@ -62,22 +64,22 @@ public final class RestartCoordinator implements ChannelListener {
         transport.nodes().forEach(this::connected);
     }
 
-    /** When a node was started, in ms since 1970; 0 while it has not told. */
+    /** Returns a node's start time in epoch milliseconds, or 0 if the node has not reported it. */
     public long startedMs(String node) {
         return startedMs.getOrDefault(new NodeId(node), 0L);
     }
 
     /**
-     * Tells a node to restart; it begins within a second.
+     * Requests a node's restart, which begins within a second.
      *
-     * @param who wants it, for its log
-     * @throws ManagementException FAILED when there is no connection to it
+     * @param who the requesting user, for the node's log
+     * @throws ManagementException FAILED if the node is not connected
      */
     public void restart(String node, String who) {
-        NodeId wanted = new NodeId(node);
-        if (wanted.equals(transport.self())) {
-            SOON.execute(this::restart);
-        } else if (!send(wanted, who)) {
+        NodeId target = new NodeId(node);
+        if (target.equals(transport.self())) {
+            DELAYED.execute(this::restart);
+        } else if (!send(target, who)) {
             throw new ManagementException(
                     Reason.FAILED, "There is no connection to node " + node + " now");
         }
@@ -113,17 +115,17 @@ public final class RestartCoordinator implements ChannelListener {
 
     @Override
     public void received(NodeId from, ByteBuffer message) {
-        String[] said = UTF_8.decode(message).toString().split(" ", 2);
-        startedMs.put(from, Long.parseLong(said[0]));
-        if (said.length > 1 && !said[1].isEmpty()) {
-            LOG.info("Restart requested by {} on node {}", said[1], from);
+        String[] fields = UTF_8.decode(message).toString().split(" ", 2);
+        startedMs.put(from, Long.parseLong(fields[0]));
+        if (fields.length > 1 && !fields[1].isEmpty()) {
+            LOG.info("Restart requested by {} on node {}", fields[1], from);
             restart();
         }
     }
 
     @Override
     public void disconnected(NodeId peer) {
-        // It tells again with the next connection.
+        // Nothing needs to be cleared: the peer resends its start time when it reconnects.
     }
 
     @Deactivate

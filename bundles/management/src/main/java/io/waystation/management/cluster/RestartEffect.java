@@ -14,21 +14,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the restart of a node means for a broker group of which it has a replica.
+ * The effect of a node's restart on a broker group that has a replica there.
  *
- * @param next node that becomes master instead of it; empty: it is not master, or nobody can
+ * @param next the node that takes over as master; empty if the restarting node is not the master or
+ *     no replica can take over
  */
 public record RestartEffect(String group, Outcome outcome, String next) {
 
-    /** What the group does meanwhile. */
+    /** The group's availability during the restart. */
     public enum Outcome {
-        /** Its master hands over. */
+        /** The master hands over to another replica. */
         HANDS_OVER,
-        /** Its master is another, and has enough replicas. */
+        /** The group is unaffected: its master is on another node and keeps enough replicas. */
         GOES_ON,
-        /** It can be read, but rejects sends: too few other replicas or zones are in sync. */
+        /**
+         * The group serves reads but rejects sends, because too few other replicas or zones are in
+         * sync.
+         */
         TAKES_NOTHING,
-        /** Nothing: no other node that answers has all of it. */
+        /** The group is unavailable, because no other reachable replica is in sync. */
         IS_AWAY
     }
 
@@ -73,7 +77,7 @@ public record RestartEffect(String group, Outcome outcome, String next) {
         return ZonePolicy.of(record != null && countsZones ? record.options() : Map.of());
     }
 
-    /** Replicas in sync with which the group takes messages. */
+    /** Returns the number of in-sync replicas that the group needs to accept messages. */
     private static int needed(BrokerGroup group) {
         if (group.knowledge() == BrokerGroup.Knowledge.SELF_ELECTED) {
             return group.members().size() / 2 + 1;

@@ -9,21 +9,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How a broker group came to a master: one line of its history. Times are ISO 8601, empty where
- * nobody has told.
+ * One master change in a broker group's election history. Times are in ISO 8601, and empty if they
+ * were not reported.
  *
- * @param term that began with it, such as {@code 0.0.2}
- * @param master from then on; empty where it has not told
- * @param before the master before, as far as the history goes back
- * @param cause name of an {@link Election.Cause}
- * @param agreed voters of the controller that agreed to end the mastership before
- * @param voters how many there were; 0: nobody had to be asked
- * @param lostAt when the master before was last heard of, or gave up
- * @param noticedAt when that was known
- * @param electedAt when the controller had decided
- * @param servedAt when the new master took messages
- * @param withoutServiceMs from {@code lostAt} to {@code servedAt}; -1: nobody knows
- * @param cutOff messages that replicas had alone and had to cut off, {@code node=count} each
+ * @param term the term that the change started, such as {@code 0.0.2}
+ * @param master the new master; empty if it was not reported
+ * @param before the previous master; empty if the history does not go back that far
+ * @param cause the name of an {@link Election.Cause}
+ * @param agreed the number of controller voters that agreed to depose the previous master
+ * @param voters the total number of voters; 0 if no vote was needed
+ * @param lostAt when the previous master was last reachable, or stepped down
+ * @param noticedAt when the loss was detected
+ * @param electedAt when the controller elected the new master
+ * @param servedAt when the new master began to accept messages
+ * @param withoutServiceMs the time from {@code lostAt} to {@code servedAt}; -1 if unknown
+ * @param cutOff the number of unreplicated messages that each replica truncated, as {@code
+ *     node=count}
  */
 public record RoleChange(
         String term,
@@ -44,7 +45,9 @@ public record RoleChange(
     }
 
     /**
-     * @param elections the newest first
+     * Converts a group's elections.
+     *
+     * @param elections the elections, newest first
      */
     static List<RoleChange> of(List<Election> elections) {
         List<RoleChange> changes = new ArrayList<>();

@@ -18,15 +18,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * An election of a master that may lack messages, before it is ordered.
+ * The preview of an election of a master that may lack messages.
  *
- * @param to node that would be master; empty: none can be
- * @param missing nodes that have every committed message and cannot be reached
- * @param lostHeard so many messages more than the new master had one of them when it was last
- *     heard, at most
- * @param lostMax so many messages are lost at most, with all that the missing can have taken since
- * @param version of the group that this is about
- * @param obstacle why it cannot be, or need not, for people; empty: it can
+ * @param to the node that would become master; empty if there is no candidate
+ * @param missing the unreachable nodes that have every committed message
+ * @param lostHeard the largest number of messages by which a missing replica was ahead of the new
+ *     master at its last report
+ * @param lostMax the upper bound of lost messages, including those that the missing replicas may
+ *     have accepted since
+ * @param version the version of the group's controller record on which this preview is based
+ * @param obstacle why the election is impossible or unnecessary, in human-readable form; empty if
+ *     it is possible
  */
 public record UncleanElection(
         String group,
@@ -43,57 +45,58 @@ public record UncleanElection(
     }
 
     /**
-     * Who could be elected now.
+     * Plans an unclean election from the current state.
      *
-     * @param view null on a node that is alone
-     * @param record as the controller has the group; null when it does not
-     * @param said by its replicas
-     * @param wanted node; empty for the one that has most
+     * @param view the controller's view; null on a standalone node
+     * @param record the controller's record of the group; null if it has none
+     * @param reported the group as its replicas report it
+     * @param requested the node to elect; empty for the replica with the longest log
      */
     static UncleanElection of(
             @Nullable ControllerView view,
             @Nullable GroupRecord record,
-            BrokerGroup said,
-            String wanted) {
+            BrokerGroup reported,
+            String requested) {
         if (view == null || record == null) {
-            return refused(said.name(), NOT_ELECTED_HERE);
+            return refused(reported.name(), NOT_ELECTED_HERE);
         }
-        List<ReplicaView> there =
+        List<ReplicaView> reachable =
                 view.replicas().stream()
                         .filter(replica -> replica.group().equals(record.group()))
                         .toList();
         if (record.isSelfElected()) {
-            return refused(said.name(), selfElected(record, there));
+            return refused(reported.name(), selfElected(record, reachable));
         }
-        String needless = whyNeedless(record, there.stream().map(ReplicaView::node).toList());
-        if (!needless.isEmpty()) {
-            return refused(said.name(), needless);
+        String unnecessary =
+                reasonUnnecessary(record, reachable.stream().map(ReplicaView::node).toList());
+        if (!unnecessary.isEmpty()) {
+            return refused(reported.name(), unnecessary);
         }
-        return there.stream()
-                .filter(replica -> wanted.isEmpty() || replica.node().value().equals(wanted))
+        return reachable.stream()
+                .filter(replica -> requested.isEmpty() || replica.node().value().equals(requested))
                 .max(Comparator.comparing(ReplicaView::end))
-                .map(candidate -> of(view, record, said, candidate))
+                .map(candidate -> of(view, record, reported, candidate))
                 .orElseGet(
                         () ->
                                 refused(
-                                        said.name(),
+                                        reported.name(),
                                         "the controller receives heartbeats from no replica"
-                                                + (wanted.isEmpty() ? "" : " on " + wanted)));
+                                                + (requested.isEmpty() ? "" : " on " + requested)));
     }
 
     private static UncleanElection of(
-            ControllerView view, GroupRecord record, BrokerGroup said, ReplicaView candidate) {
+            ControllerView view, GroupRecord record, BrokerGroup reported, ReplicaView candidate) {
         String to = candidate.node().value();
         long committed =
-                said.replicas().stream()
+                reported.replicas().stream()
                         .filter(replica -> replica.node().equals(to))
                         .mapToLong(replica -> Math.max(0, replica.committed()))
                         .sum();
         Loss loss = Loss.of(record, view.lastWords(), candidate, committed);
         return new UncleanElection(
-                said.name(),
+                reported.name(),
                 to,
-                said.inSync().stream().filter(node -> !node.equals(to)).toList(),
+                reported.inSync().stream().filter(node -> !node.equals(to)).toList(),
                 loss.messagesHeard(),
                 loss.messagesMax(),
                 record.version(),
@@ -101,9 +104,9 @@ public record UncleanElection(
     }
 
     /** Names the remedy for a group that elects its own master and has lost its majority. */
-    private static String selfElected(GroupRecord record, List<ReplicaView> there) {
+    private static String selfElected(GroupRecord record, List<ReplicaView> reachable) {
         Optional<String> survivor =
-                there.stream()
+                reachable.stream()
                         .filter(replica -> replica.end().index() > 0)
                         .max(Comparator.comparing(ReplicaView::end))
                         .map(replica -> replica.node().value());
@@ -121,24 +124,27 @@ public record UncleanElection(
                 .formatted(survivor.get(), others);
     }
 
-    /** Whether one will be elected, or is, with whom nothing is lost. */
-    private static String whyNeedless(GroupRecord group, List<NodeId> there) {
-        List<NodeId> whole = there.stream().filter(group::hasAll).toList();
+    /**
+     * Returns why an unclean election is unnecessary, or empty if no lossless master exists or can
+     * be elected.
+     */
+    private static String reasonUnnecessary(GroupRecord group, List<NodeId> reachable) {
+        List<NodeId> complete = reachable.stream().filter(group::hasAll).toList();
         NodeId master = group.master();
-        if (master != null && whole.contains(master)) {
+        if (master != null && complete.contains(master)) {
             return master + " is master";
         }
-        if (!whole.isEmpty()) {
-            return whole.getFirst() + " has every message and will be elected automatically";
+        if (!complete.isEmpty()) {
+            return complete.getFirst() + " has every message and will be elected automatically";
         }
         return group.phase() != Phase.SETTLED
                         && group.isAllBack()
-                        && there.containsAll(group.inSync())
+                        && reachable.containsAll(group.inSync())
                 ? "all in-sync replicas are back; the longest log is elected automatically"
                 : "";
     }
 
-    private static UncleanElection refused(String group, String why) {
+    private static UncleanElection refused(String group, String reason) {
         return new UncleanElection(
                 group,
                 "",
@@ -146,7 +152,7 @@ public record UncleanElection(
                 0,
                 0,
                 0,
-                "No unclean election in group " + group + ": " + why);
+                "No unclean election in group " + group + ": " + reason);
     }
 
     public boolean isPossible() {
@@ -154,7 +160,9 @@ public record UncleanElection(
     }
 
     /**
-     * @throws ManagementException INVALID with the obstacle
+     * Checks that the election is possible.
+     *
+     * @throws ManagementException INVALID with the failed precondition
      */
     void check() {
         if (!isPossible()) {

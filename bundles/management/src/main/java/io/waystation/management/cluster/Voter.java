@@ -1,10 +1,11 @@
 package io.waystation.management.cluster;
 
 /**
- * A node that votes in the controller, or shall.
+ * A current or desired controller voter.
  *
- * @param votes whether its word counts now
- * @param wanted whether it shall vote; when the two differ the controller is changing that
- * @param leader whether it leads the controller now
+ * @param votes whether the node currently votes
+ * @param wanted whether the node should vote; if it differs from {@code votes}, the controller is
+ *     applying the change
+ * @param leader whether the node is the controller leader
  */
 public record Voter(String node, boolean votes, boolean wanted, boolean leader) {}

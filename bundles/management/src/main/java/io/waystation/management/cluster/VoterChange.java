@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Nodes that are to vote in the controller, or not to any more, before that is done.
+ * The preview of adding or removing controller voters.
  *
- * @param voters that there are afterwards
- * @param mayFail how many of them may be lost, and masters are still elected
- * @param effect what it means, for people
- * @param obstacle why it cannot be, for people; empty: it can
+ * @param voters the voters after the change
+ * @param mayFail the number of voters that can fail without preventing master elections
+ * @param effect a human-readable description of the resulting fault tolerance
+ * @param obstacle the failed precondition, in human-readable form; empty if the change is possible
  */
 public record VoterChange(List<String> voters, int mayFail, String effect, String obstacle) {
 
@@ -23,17 +23,19 @@ public record VoterChange(List<String> voters, int mayFail, String effect, Strin
     }
 
     /**
-     * @param cluster all nodes
-     * @param wanted that vote or shall
+     * Plans adding the given nodes as voters.
+     *
+     * @param cluster all nodes of the cluster
+     * @param desired the desired voters before the change
      */
-    static VoterChange adding(Set<String> cluster, Set<String> wanted, List<String> nodes) {
-        Set<String> voters = new TreeSet<>(wanted);
+    static VoterChange adding(Set<String> cluster, Set<String> desired, List<String> nodes) {
+        Set<String> voters = new TreeSet<>(desired);
         voters.addAll(nodes);
         String obstacle = "";
         for (String node : nodes) {
             if (!cluster.contains(node)) {
                 obstacle = "there is no node " + node;
-            } else if (wanted.contains(node)) {
+            } else if (desired.contains(node)) {
                 obstacle = node + " is already a voter";
             }
         }
@@ -44,16 +46,18 @@ public record VoterChange(List<String> voters, int mayFail, String effect, Strin
     }
 
     /**
-     * @param wanted that vote or shall
+     * Plans removing the given voters.
+     *
+     * @param desired the desired voters before the change
      */
-    static VoterChange removing(Set<String> wanted, List<String> nodes) {
-        Set<String> voters = new TreeSet<>(wanted);
+    static VoterChange removing(Set<String> desired, List<String> nodes) {
+        Set<String> voters = new TreeSet<>(desired);
         String obstacle = "";
         for (String node : nodes) {
             if (!voters.remove(node)) {
                 obstacle =
                         "%s is not a voter; the voters are %s"
-                                .formatted(node, String.join(", ", wanted));
+                                .formatted(node, String.join(", ", desired));
             }
         }
         return of(voters, voters.isEmpty() ? "no voter would remain" : obstacle);
@@ -79,7 +83,9 @@ public record VoterChange(List<String> voters, int mayFail, String effect, Strin
     }
 
     /**
-     * @throws ManagementException INVALID with the obstacle
+     * Checks that the change is possible.
+     *
+     * @throws ManagementException INVALID with the failed precondition
      */
     void check() {
         if (!obstacle.isEmpty()) {

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Nodes that vote in the controller, for one operator. Any thread. */
+/** Lists and changes the controller's voters on behalf of one operator. Thread-safe. */
 public final class Voters {
 
     public static final Action ADD_VOTER =
@@ -31,7 +31,7 @@ public final class Voters {
     public static final Action REMOVE_VOTER =
             Action.of("REMOVE_VOTER", Role.OPERATOR).previewedBy(Role.VIEWER);
 
-    /** Each voter more or less takes two or three seconds. */
+    /** Timeout for a change. Adding or removing one voter takes two to three seconds. */
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private final ActionContext context;
@@ -40,7 +40,9 @@ public final class Voters {
     private final Supplier<Set<String>> cluster;
 
     /**
-     * @param cluster all nodes
+     * Creates the feature for one session.
+     *
+     * @param cluster supplies the ids of all nodes
      */
     public Voters(
             ActionContext context,
@@ -53,7 +55,7 @@ public final class Voters {
         this.cluster = cluster;
     }
 
-    /** Those that vote, and those that shall. */
+    /** Returns the current and the desired voters. */
     @Endpoint(
             route = "GET /voters",
             action = "SEE_NODES",
@@ -64,16 +66,16 @@ public final class Voters {
 
     private static List<Voter> list(ControllerView view) {
         Set<String> voting = voting(view);
-        Set<String> wanted = wanted(view);
+        Set<String> desired = desired(view);
         Set<String> all = new TreeSet<>(voting);
-        all.addAll(wanted);
+        all.addAll(desired);
         return all.stream()
                 .map(
                         node ->
                                 new Voter(
                                         node,
                                         voting.contains(node),
-                                        wanted.contains(node),
+                                        desired.contains(node),
                                         view.leader().value().equals(node)))
                 .toList();
     }
@@ -82,7 +84,7 @@ public final class Voters {
         return names(view.state().voters().nodes());
     }
 
-    private static Set<String> wanted(ControllerView view) {
+    private static Set<String> desired(ControllerView view) {
         List<NodeId> document = view.state().configuration().voters();
         return document.isEmpty() ? voting(view) : names(document);
     }
@@ -91,7 +93,7 @@ public final class Voters {
         return nodes.stream().map(NodeId::value).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** What it means that some nodes more vote. */
+    /** Previews adding nodes as voters. */
     @Endpoint(
             route = "GET /voters/{name}/add",
             action = "ADD_VOTER",
@@ -100,25 +102,25 @@ public final class Voters {
         return context.preview(ADD_VOTER, () -> adding(view(), nodes));
     }
 
-    /** What it means that some nodes do not vote any more. */
+    /** Previews removing voters. */
     @Endpoint(
             route = "GET /voters/{name}/remove",
             action = "REMOVE_VOTER",
             summary = "Previews removing voters")
     public VoterChange previewRemove(List<String> nodes) {
-        return context.preview(REMOVE_VOTER, () -> VoterChange.removing(wanted(view()), nodes));
+        return context.preview(REMOVE_VOTER, () -> VoterChange.removing(desired(view()), nodes));
     }
 
     private VoterChange adding(ControllerView view, List<String> nodes) {
-        return VoterChange.adding(cluster.get(), wanted(view), nodes);
+        return VoterChange.adding(cluster.get(), desired(view), nodes);
     }
 
     /**
-     * Lets some nodes more vote. The controller takes one after the other, each when it knows all
-     * that was decided; waits for that, some seconds for each.
+     * Adds nodes as voters. The controller promotes them one at a time, each after it has caught up
+     * with the controller's log. Blocks for a few seconds per node.
      *
-     * @throws ManagementException INVALID with the obstacle, CONFLICT when the configuration
-     *     document was changed meanwhile, FAILED when it has not come about yet
+     * @throws ManagementException INVALID if a precondition fails, CONFLICT if the configuration
+     *     document was changed concurrently, FAILED on timeout
      */
     @Endpoint(
             route = "POST /voters/{name}/add",
@@ -129,13 +131,13 @@ public final class Voters {
         return context.apply(
                 ADD_VOTER,
                 new Change(String.join(", ", nodes), "", "voter"),
-                () -> carryOut(view -> adding(view, nodes)));
+                () -> execute(view -> adding(view, nodes)));
     }
 
     /**
-     * Takes the vote from some nodes, one after the other.
+     * Removes voters, one at a time.
      *
-     * @throws ManagementException as {@link #add}
+     * @throws ManagementException for the same reasons as {@link #add}
      */
     @Endpoint(
             route = "POST /voters/{name}/remove",
@@ -146,22 +148,23 @@ public final class Voters {
         return context.apply(
                 REMOVE_VOTER,
                 new Change(String.join(", ", nodes), "voter", ""),
-                () -> carryOut(view -> VoterChange.removing(wanted(view), nodes)));
+                () -> execute(view -> VoterChange.removing(desired(view), nodes)));
     }
 
-    private List<Voter> carryOut(Function<ControllerView, VoterChange> plan) {
+    private List<Voter> execute(Function<ControllerView, VoterChange> plan) {
         ControllerView view = view();
         VoterChange planned = plan.apply(view);
         planned.check();
         configuration.changeFor(
                 view, Configuration.VOTERS, Optional.of(String.join("+", planned.voters())));
-        Set<String> wanted = new TreeSet<>(planned.voters());
-        view = Polling.until(this::view, now -> voting(now).equals(wanted), CHANGE_NS_MAX);
-        if (!voting(view).equals(wanted)) {
+        Set<String> desired = new TreeSet<>(planned.voters());
+        view = Polling.until(this::view, now -> voting(now).equals(desired), CHANGE_NS_MAX);
+        if (!voting(view).equals(desired)) {
             throw new ManagementException(
                     Reason.FAILED,
                     "The voters are still %s, not %s; the controller keeps retrying"
-                            .formatted(String.join(", ", voting(view)), String.join(", ", wanted)));
+                            .formatted(
+                                    String.join(", ", voting(view)), String.join(", ", desired)));
         }
         return list(view);
     }

@@ -5,12 +5,13 @@ import java.util.List;
 /**
  * A zone of the cluster.
  *
- * @param name empty: that of nodes which do not answer
- * @param nodes that stand in it
- * @param mastered broker groups whose master does: its clients' own, for topics that are local
- *     first
- * @param networks addresses of clients that belong to it unless they declare another, {@code
- *     address/bits}
+ * @param name the zone's name; empty for the nodes whose zone is unknown because they do not
+ *     respond
+ * @param nodes the nodes in the zone
+ * @param mastered the broker groups whose master is in the zone; the zone's clients prefer them for
+ *     local-first topics
+ * @param networks the client networks, as {@code address/bits}, whose clients belong to the zone
+ *     unless they declare another
  */
 public record Zone(String name, List<String> nodes, List<String> mastered, List<String> networks) {
 

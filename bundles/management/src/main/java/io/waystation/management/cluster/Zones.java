@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Zones of the cluster, for one operator. Any thread. */
+/** Lists zones and assigns client networks to them on behalf of one operator. Thread-safe. */
 public final class Zones {
 
     public static final Action CHANGE_NETWORKS =
@@ -42,7 +42,9 @@ public final class Zones {
         this.networks = networks;
     }
 
-    /** By name: those in which nodes stand, and those in which clients do, as this node knows. */
+    /**
+     * Returns the zones that have nodes or client networks, as known to this node, sorted by name.
+     */
     public List<Zone> list() {
         List<Node> nodes = members.list();
         Map<String, List<String>> zones = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -54,44 +56,45 @@ public final class Zones {
     }
 
     private static Zone zone(String name, List<Node> nodes, List<String> networks) {
-        List<Node> there =
+        List<Node> inZone =
                 nodes.stream().filter(node -> node.zone().equalsIgnoreCase(name)).toList();
         return new Zone(
                 name,
-                there.stream().map(Node::id).toList(),
-                there.stream().flatMap(node -> node.mastered().stream()).toList(),
+                inZone.stream().map(Node::id).toList(),
+                inZone.stream().flatMap(node -> node.mastered().stream()).toList(),
                 networks);
     }
 
     /**
-     * What it would mean that clients from these networks belong to a zone.
+     * Previews assigning client networks to a zone.
      *
-     * @param wanted {@code address/bits} each; the zones that have them now lose them
-     * @return the networks of the zones that would have others than now, by zone
-     * @throws ManagementException INVALID when one of them is something else
+     * @param desired the networks, as {@code address/bits}; they are removed from the zones that
+     *     have them now
+     * @return the new networks of each zone that would change
+     * @throws ManagementException INVALID if a network is malformed
      */
-    public Map<String, List<String>> previewNetworks(String zone, List<String> wanted) {
-        return context.preview(CHANGE_NETWORKS, () -> changes(configuration.view(), zone, wanted));
+    public Map<String, List<String>> previewNetworks(String zone, List<String> desired) {
+        return context.preview(CHANGE_NETWORKS, () -> changes(configuration.view(), zone, desired));
     }
 
     /**
-     * Has clients from these networks belong to a zone, unless they declare another. This node goes
-     * by it at once, others do within seconds.
+     * Assigns client networks to a zone. Their clients belong to it unless they declare another
+     * zone. The change applies on this node immediately and on other nodes within seconds.
      *
-     * @param wanted as of {@link #previewNetworks}
-     * @throws ManagementException INVALID when one of them is something else, CONFLICT when the
-     *     configuration document was changed meanwhile, FAILED when no voter leads
+     * @param desired the networks, as in {@link #previewNetworks}
+     * @throws ManagementException INVALID if a network is malformed, CONFLICT if the configuration
+     *     document was changed concurrently, FAILED if the controller has no leader
      */
-    public void changeNetworks(String zone, List<String> wanted) {
-        List<String> had =
+    public void changeNetworks(String zone, List<String> desired) {
+        List<String> previous =
                 networks.table().zones().getOrDefault(ClientZones.canonical(zone), List.of());
         context.change(
                 CHANGE_NETWORKS,
-                new Change(zone, String.join(", ", had), String.join(", ", wanted)),
+                new Change(zone, String.join(", ", previous), String.join(", ", desired)),
                 () -> {
                     ControllerView view = configuration.view();
                     Map<String, Optional<String>> values = new TreeMap<>();
-                    changes(view, zone, wanted)
+                    changes(view, zone, desired)
                             .forEach(
                                     (name, list) ->
                                             values.put(
@@ -104,9 +107,9 @@ public final class Zones {
     }
 
     private Map<String, List<String>> changes(
-            ControllerView view, String zone, List<String> wanted) {
+            ControllerView view, String zone, List<String> desired) {
         Map<String, List<String>> changes =
-                networks.table(view.state().configuration()).changes(zone, wanted);
+                networks.table(view.state().configuration()).changes(zone, desired);
         try {
             ZoneNetworks unused = new NetworkTable(changes).networks();
         } catch (WaystationException e) {

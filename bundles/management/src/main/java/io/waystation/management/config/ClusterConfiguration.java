@@ -29,7 +29,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The cluster's configuration document, for one operator. Any thread. */
+/**
+ * Reads and changes the cluster's configuration document on behalf of one operator. Thread-safe.
+ */
 public final class ClusterConfiguration {
 
     public static final Action SEE_CONFIGURATION = Action.of("SEE_CONFIGURATION", Role.VIEWER);
@@ -43,7 +45,9 @@ public final class ClusterConfiguration {
     private final String node;
 
     /**
-     * @param node where the operator is signed in
+     * Creates the feature for one session.
+     *
+     * @param node the node on which the operator is signed in
      */
     public ClusterConfiguration(ActionContext context, Controller controller, String node) {
         this.context = context;
@@ -51,7 +55,7 @@ public final class ClusterConfiguration {
         this.node = node;
     }
 
-    /** What is wanted, and what is. */
+    /** Returns the desired and the actual value of each group option. */
     public ConfigurationState state() {
         return context.read(
                 SEE_CONFIGURATION,
@@ -94,7 +98,7 @@ public final class ClusterConfiguration {
                 .orElse("");
     }
 
-    /** The revisions that are kept, newest first. */
+    /** Returns the retained revisions, newest first. */
     public List<ConfigurationRevision> history() {
         return context.read(
                 SEE_CONFIGURATION,
@@ -106,9 +110,9 @@ public final class ClusterConfiguration {
     }
 
     /**
-     * What makes the document of one revision that of another.
+     * Returns the differences between two revisions.
      *
-     * @throws ManagementException NOT_FOUND when one of them is not known any more
+     * @throws ManagementException NOT_FOUND if either revision is no longer retained
      */
     public List<Difference> difference(long from, long to) {
         return context.read(
@@ -121,35 +125,35 @@ public final class ClusterConfiguration {
     }
 
     /**
-     * What a change would do.
+     * Previews a change.
      *
-     * @param changes by key; an empty value takes it away
-     * @throws ManagementException INVALID when it cannot be
+     * @param changes the new values by key; an empty value removes the key
+     * @throws ManagementException INVALID if the change is invalid
      */
     public ConfigurationPlan plan(Map<String, String> changes) {
         return context.preview(
                 CHANGE_CONFIGURATION,
                 () -> {
                     ControllerView view = view();
-                    Map<String, String> wanted =
+                    Map<String, String> desired =
                             new TreeMap<>(view.state().configuration().values());
                     changes.forEach(
                             (key, value) ->
-                                    wanted.compute(
+                                    desired.compute(
                                             key,
                                             (same, old) ->
                                                     value.isEmpty()
                                                             ? null
                                                             : ConfigurationCatalogue.normalize(
                                                                     key, value)));
-                    return plan(view, wanted);
+                    return plan(view, desired);
                 });
     }
 
     /**
-     * What rolling back would do.
+     * Previews a rollback.
      *
-     * @throws ManagementException NOT_FOUND when that revision is not known any more
+     * @throws ManagementException NOT_FOUND if the revision is no longer retained
      */
     public ConfigurationPlan planRollBack(long toRevision) {
         return context.preview(
@@ -170,34 +174,36 @@ public final class ClusterConfiguration {
                                         "Revision " + revision + " is not known"));
     }
 
-    private static ConfigurationPlan plan(ControllerView view, Map<String, String> wanted) {
+    private static ConfigurationPlan plan(ControllerView view, Map<String, String> desired) {
         Configuration now = view.state().configuration();
-        List<Difference> changes = ConfigurationRevision.differences(now.values(), wanted);
+        List<Difference> changes = ConfigurationRevision.differences(now.values(), desired);
         for (Difference change : changes) {
             if (!change.after().isEmpty()) {
                 check(view, change.key(), change.after());
             }
         }
         try {
-            GroupOptionRules.check(view.state(), wanted);
+            GroupOptionRules.check(view.state(), desired);
         } catch (WaystationException e) {
             throw new ManagementException(Reason.INVALID, String.valueOf(e.getMessage()), e);
         }
-        Configuration then = new Configuration(wanted, now.history());
-        List<String> effects = new ArrayList<>(NetworkTable.effects(now, then));
+        Configuration next = new Configuration(desired, now.history());
+        List<String> effects = new ArrayList<>(NetworkTable.effects(now, next));
         effects.addAll(
                 view.state().groups().values().stream()
-                        .filter(group -> !then.ofGroup(group.group()).equals(group.options()))
+                        .filter(group -> !next.ofGroup(group.group()).equals(group.options()))
                         .flatMap(
                                 group ->
-                                        OptionEffects.of(view, group, then.ofGroup(group.group()))
+                                        OptionEffects.of(view, group, next.ofGroup(group.group()))
                                                 .stream())
                         .toList());
         return new ConfigurationPlan(now.revision(), changes, effects);
     }
 
     /**
-     * @throws ManagementException INVALID when the document cannot have that value
+     * Validates a value of the document.
+     *
+     * @throws ManagementException INVALID if the key or value is invalid
      */
     public static void check(ControllerView view, String key, String value) {
         try {
@@ -208,34 +214,34 @@ public final class ClusterConfiguration {
     }
 
     /**
-     * Changes some values.
+     * Changes values of the document.
      *
-     * @param seenRevision that the operator saw
-     * @param changes by key; an empty value takes it away
-     * @return the revision that the document has then
-     * @throws ManagementException CONFLICT with what others did since, INVALID when it cannot be,
-     *     FAILED when no voter leads
+     * @param seenRevision the revision that the operator last saw
+     * @param changes the new values by key; an empty value removes the key
+     * @return the new revision
+     * @throws ManagementException CONFLICT if the document has changed since, INVALID if the change
+     *     is invalid, FAILED if the controller has no leader
      */
     public long change(long seenRevision, Map<String, String> changes) {
-        Map<String, Optional<String>> wanted = new TreeMap<>();
+        Map<String, Optional<String>> desired = new TreeMap<>();
         changes.forEach(
                 (key, value) ->
-                        wanted.put(
+                        desired.put(
                                 key,
                                 Optional.of(ConfigurationCatalogue.normalize(key, value))
                                         .filter(text -> !text.isEmpty())));
         return context.apply(
                 CHANGE_CONFIGURATION,
                 new Change(TARGET, "revision " + seenRevision, new TreeMap<>(changes).toString()),
-                () -> replace(seenRevision, wanted));
+                () -> replace(seenRevision, desired));
     }
 
     /**
-     * Changes one value, as part of another action.
+     * Changes one value as part of another action, which the caller authorizes and audits.
      *
-     * @param reading on which that was decided
-     * @param value empty takes it away
-     * @throws ManagementException as {@link #change}
+     * @param reading the cluster state on which the change is based
+     * @param value the new value; empty removes the key
+     * @throws ManagementException for the same reasons as {@link #change}
      */
     public void changeFor(GroupReader.Reading reading, String key, Optional<String> value) {
         ControllerView view = reading.view();
@@ -253,18 +259,18 @@ public final class ClusterConfiguration {
         long unused = replace(view.state().configuration().revision(), values);
     }
 
-    private long replace(long seenRevision, Map<String, Optional<String>> wanted) {
+    private long replace(long seenRevision, Map<String, Optional<String>> desired) {
         return revision(
                 seenRevision,
-                controller.document(document -> document.change(seenRevision, author(), wanted)));
+                controller.document(document -> document.change(seenRevision, author(), desired)));
     }
 
     /**
-     * Makes a new revision with the content of an old one.
+     * Creates a new revision with the content of an earlier one.
      *
-     * @param seenRevision that the operator saw
-     * @return the revision that the document has then
-     * @throws ManagementException as {@link #change}
+     * @param seenRevision the revision that the operator last saw
+     * @return the new revision
+     * @throws ManagementException for the same reasons as {@link #change}
      */
     public long rollBack(long seenRevision, long toRevision) {
         return context.apply(
@@ -294,13 +300,16 @@ public final class ClusterConfiguration {
         };
     }
 
-    /** Each node has accounts of its own. */
+    /** Returns the author of a revision: the user and the node on which they are signed in. */
     private String author() {
         return context.user() + " at " + node;
     }
 
     /**
-     * @throws ManagementException INVALID on a node that is alone, FAILED while no voter leads
+     * Returns the controller's current view.
+     *
+     * @throws ManagementException INVALID on a standalone node, FAILED if the controller has no
+     *     leader
      */
     public ControllerView view() {
         return controller.view().orElseThrow(Controller::alone);

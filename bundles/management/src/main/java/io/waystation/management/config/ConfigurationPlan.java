@@ -5,11 +5,11 @@ import io.waystation.management.config.ConfigurationRevision.Difference;
 import java.util.List;
 
 /**
- * A change of the configuration document before it is made.
+ * The preview of a change to the configuration document.
  *
- * @param seenRevision of which it is a change
- * @param changes none: it is like that already
- * @param effects what will happen, a sentence each
+ * @param seenRevision the revision on which the change is based
+ * @param changes the values that differ; empty if the change has no effect
+ * @param effects the consequences, one sentence each
  */
 public record ConfigurationPlan(long seenRevision, List<Difference> changes, List<String> effects) {
 

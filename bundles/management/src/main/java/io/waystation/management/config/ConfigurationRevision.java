@@ -12,17 +12,17 @@ import java.util.stream.Collectors;
 /**
  * A revision of the configuration document.
  *
- * @param timeMs by the clock of the node where it was made, since 1970
- * @param rolledBackTo the revision that it took up again; -1: none
+ * @param timeMs the time in epoch milliseconds, by the clock of the node that made the change
+ * @param rolledBackTo the revision that this one restored; -1 if it is not a rollback
  */
 public record ConfigurationRevision(
         long number, String author, long timeMs, long rolledBackTo, List<Difference> changes) {
 
     /**
-     * One value.
+     * The change of one value.
      *
-     * @param before empty: there was none
-     * @param after empty: there is none
+     * @param before the old value; empty if the key was unset
+     * @param after the new value; empty if the key was removed
      */
     public record Difference(String key, String before, String after) {
         @Override
@@ -44,7 +44,7 @@ public record ConfigurationRevision(
                 differences(revision.changes()));
     }
 
-    /** What makes one content of another. */
+    /** Returns the differences between two versions of the document's content. */
     static List<Difference> differences(Map<String, String> from, Map<String, String> to) {
         return differences(Configuration.difference(from, to));
     }
@@ -60,12 +60,12 @@ public record ConfigurationRevision(
                 .toList();
     }
 
-    /** Who made it, and what it changed, in one line. */
+    /** Returns the revision's number, author and changes in one line. */
     String describe() {
         return number + " by " + author + ": " + changesText();
     }
 
-    /** What it changed, in one line. */
+    /** Returns the revision's changes in one line. */
     public String changesText() {
         return changes.stream().map(Difference::toString).collect(Collectors.joining(", "));
     }

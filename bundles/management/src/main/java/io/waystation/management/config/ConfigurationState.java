@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is wanted of the cluster, and what is.
+ * The desired and the actual configuration of the cluster.
  *
- * @param revision of the configuration document; 0 before the first
- * @param entries one for each value that the document can have, by key
+ * @param revision the revision of the configuration document; 0 before the first change
+ * @param entries one entry for each key that the document can have
  */
 public record ConfigurationState(long revision, List<Entry> entries) {
 
@@ -16,13 +16,14 @@ public record ConfigurationState(long revision, List<Entry> entries) {
     }
 
     /**
-     * A value of the document.
+     * One key of the document.
      *
-     * @param desired empty: the document says nothing, and each node goes by its own settings
-     * @param actual what it is on each node that has a say in it, by node; empty text: the node is
-     *     not heard of now
-     * @param legal which values there may be, for people
-     * @param description a sentence for people
+     * @param desired the document's value; empty if it is unset, in which case each node uses its
+     *     own settings
+     * @param actual the effective value on each affected node; empty for a node that is currently
+     *     unreachable
+     * @param legal a human-readable description of the permitted values
+     * @param description a one-sentence description of the key
      */
     public record Entry(
             String key,

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Previews changes of a group's zone policy and floating address, which no node setting backs. */
+/**
+ * Previews changes to a group's zone policy and floating address. These options have no default in
+ * the node settings.
+ */
 final class FailoverEffects {
     private static final Set<String> OPTIONS =
             Set.of(ZonePolicy.MIN_ZONES, ZonePolicy.BELOW_MIN_ZONES, FloatingAddress.OPTION);
@@ -22,14 +25,14 @@ final class FailoverEffects {
         return OPTIONS.contains(option) || option.startsWith(ZonePolicy.ZONE_PREFIX);
     }
 
-    static List<String> of(GroupRecord group, Map<String, String> wanted) {
+    static List<String> of(GroupRecord group, Map<String, String> desired) {
         List<String> effects = new ArrayList<>();
-        String zones = describe(ZonePolicy.of(wanted));
+        String zones = describe(ZonePolicy.of(desired));
         if (!zones.equals(describe(ZonePolicy.of(group.options())))) {
             effects.add("Group %s: %s".formatted(group.group(), zones));
         }
         Optional<FloatingAddress> before = FloatingAddress.of(group.options());
-        Optional<FloatingAddress> after = FloatingAddress.of(wanted);
+        Optional<FloatingAddress> after = FloatingAddress.of(desired);
         if (!after.equals(before)) {
             effects.add(
                     "Group %s: clients connect to %s%s"

@@ -14,18 +14,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * From which networks the clients of each zone come.
+ * The client networks of each zone.
  *
- * @param zones {@code address/bits} each, by the zone's {@linkplain ClientZones#canonical
- *     canonical} name
+ * @param zones the networks, as {@code address/bits}, by the zone's {@linkplain
+ *     ClientZones#canonical canonical} name
  */
 public record NetworkTable(Map<String, List<String>> zones) {
 
     /**
-     * As the configuration document says, and of zones that it does not name as a node's own
-     * settings do.
+     * Builds the table from the configuration document, and from the node's settings for the zones
+     * that the document omits.
      *
-     * @param own {@code zone@address/bits} each
+     * @param own the node's settings, each as {@code zone@address/bits}
      */
     static NetworkTable of(List<String> own, Configuration document) {
         Map<String, List<String>> zones = new TreeMap<>();
@@ -40,30 +40,36 @@ public record NetworkTable(Map<String, List<String>> zones) {
         return new NetworkTable(zones);
     }
 
-    /** The zones that have others when one is given these, which are taken from the others. */
+    /**
+     * Returns the new networks of each zone that changes if the given networks are assigned to one
+     * zone and removed from the others.
+     */
     public Map<String, List<String>> changes(String zone, List<String> networks) {
-        Map<String, List<String>> wanted = new TreeMap<>(zones);
-        wanted.replaceAll(
-                (name, had) -> had.stream().filter(each -> !networks.contains(each)).toList());
-        wanted.put(ClientZones.canonical(zone), networks);
-        wanted.entrySet()
+        Map<String, List<String>> desired = new TreeMap<>(zones);
+        desired.replaceAll(
+                (name, previous) ->
+                        previous.stream().filter(each -> !networks.contains(each)).toList());
+        desired.put(ClientZones.canonical(zone), networks);
+        desired.entrySet()
                 .removeIf(
                         each ->
                                 each.getValue()
                                         .equals(zones.getOrDefault(each.getKey(), List.of())));
-        return wanted;
+        return desired;
     }
 
-    /** What another document means for the clients of the zones that it says something else of. */
-    static List<String> effects(Configuration now, Configuration then) {
+    /**
+     * Describes the effect on clients for each zone whose networks differ between two documents.
+     */
+    static List<String> effects(Configuration now, Configuration next) {
         TreeSet<String> zones = new TreeSet<>(now.networks().keySet());
-        zones.addAll(then.networks().keySet());
+        zones.addAll(next.networks().keySet());
         return zones.stream()
                 .filter(
                         zone ->
                                 !Objects.equals(
-                                        now.networks().get(zone), then.networks().get(zone)))
-                .map(zone -> effect(zone, then.networks().get(zone)))
+                                        now.networks().get(zone), next.networks().get(zone)))
+                .map(zone -> effect(zone, next.networks().get(zone)))
                 .toList();
     }
 
@@ -78,7 +84,7 @@ public record NetworkTable(Map<String, List<String>> zones) {
                         .formatted(zone, String.join(", ", networks));
     }
 
-    /** For the servers of a node. */
+    /** Returns the table in the form that the node's servers use for address lookups. */
     public ZoneNetworks networks() {
         return ZoneNetworks.of(
                 zones.entrySet().stream()

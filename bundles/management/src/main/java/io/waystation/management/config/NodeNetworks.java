@@ -25,9 +25,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Which client addresses belong to which zone, as this node has it: by its own settings, and by the
- * cluster's configuration document. Of that it has a copy in a file, by which it goes while no
- * voter leads. On every node, with a console or without. Any thread.
+ * Maps client addresses to zones on this node, using its settings and the cluster's configuration
+ * document. The document's networks are cached in a file, which applies while the controller has no
+ * leader. Runs on every node, with or without a console. Thread-safe.
  */
 @Component(
         service = {ClientNetworks.class, NodeNetworks.class},
@@ -36,21 +36,25 @@ import java.util.function.Supplier;
 public final class NodeNetworks implements ClientNetworks {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeNetworks.class);
-    private static final String COPY = "client-networks";
+    private static final String CACHE_FILE = "client-networks";
 
-    private final Path copy;
+    private final Path cacheFile;
     private final List<String> own;
     private final Supplier<Configuration> document;
-    private final PeriodicRefresh renewal = new PeriodicRefresh("client-networks", this::refresh);
+    private final PeriodicRefresh periodicRefresh =
+            new PeriodicRefresh("client-networks", this::refresh);
     private volatile NetworkTable table;
     private volatile ZoneNetworks networks;
 
-    /** Of the document; guarded by this. */
-    private Map<String, String> copied;
+    /** The cached network entries of the document. Guarded by this. */
+    private Map<String, String> cached;
 
-    /** Of the node; DS turns {@code _} into {@code .}. */
+    /**
+     * The node settings that this component reads. Declarative Services maps {@code _} in a method
+     * name to {@code .} in the key.
+     */
     public @interface Settings {
-        /** Absolute path of the node's data. */
+        /** The absolute path of the node's data directory. */
         String data_folder();
 
         String[] cluster_nodes();
@@ -66,22 +70,25 @@ public final class NodeNetworks implements ClientNetworks {
                 List.of(settings.zone_networks()),
                 () -> new Controller(context).document(ConfigurationDocument::read));
         if (settings.cluster_nodes().length > 0) {
-            renewal.start();
+            periodicRefresh.start();
         }
     }
 
     /**
-     * @param data folder of this node
-     * @param isAlone its own settings say everything
-     * @param own settings, {@code zone@address/bits} each
-     * @param document of the cluster; fails while no voter leads
+     * Creates an instance without starting the periodic refresh.
+     *
+     * @param data the node's data directory
+     * @param isStandalone whether the node is standalone, in which case only its settings apply
+     * @param own the node's settings, each as {@code zone@address/bits}
+     * @param document reads the cluster's document; fails while the controller has no leader
      */
-    NodeNetworks(Path data, boolean isAlone, List<String> own, Supplier<Configuration> document) {
-        copy = data.resolve(COPY);
+    NodeNetworks(
+            Path data, boolean isStandalone, List<String> own, Supplier<Configuration> document) {
+        cacheFile = data.resolve(CACHE_FILE);
         this.own = own;
         this.document = document;
-        copied = isAlone ? Map.of() : read(copy);
-        table = table(copied);
+        cached = isStandalone ? Map.of() : read(cacheFile);
+        table = table(cached);
         networks = table.networks();
     }
 
@@ -90,12 +97,12 @@ public final class NodeNetworks implements ClientNetworks {
         return networks;
     }
 
-    /** The same for people. */
+    /** Returns the current networks in displayable form. */
     public NetworkTable table() {
         return table;
     }
 
-    /** What it would be by another document. */
+    /** Returns the table that would apply with the given document. */
     public NetworkTable table(Configuration other) {
         return NetworkTable.of(own, other);
     }
@@ -105,32 +112,33 @@ public final class NodeNetworks implements ClientNetworks {
     }
 
     /**
-     * Takes over what was changed.
+     * Reloads the networks from the document and persists them if they have changed.
      *
-     * @throws ManagementException FAILED while no voter leads, and when it cannot be written
+     * @throws ManagementException FAILED if the controller has no leader or the file cannot be
+     *     written
      */
     synchronized void refresh() {
         Map<String, String> now = new TreeMap<>();
         document.get()
                 .networks()
                 .forEach(
-                        (zone, said) ->
+                        (zone, zoneNetworks) ->
                                 now.put(
                                         Configuration.networksKey(zone),
-                                        Configuration.networksValue(said)));
-        if (!now.equals(copied)) {
+                                        Configuration.networksValue(zoneNetworks)));
+        if (!now.equals(cached)) {
             NetworkTable next = table(now);
             networks = next.networks();
             table = next;
             LOG.info("Client networks by zone: {}", next.zones());
-            ValueFile.write(copy, now);
-            copied = now;
+            ValueFile.write(cacheFile, now);
+            cached = now;
         }
     }
 
-    /** The same, where nothing is lost if it cannot be done now. */
+    /** Refreshes the networks now. A failure is ignored, because the periodic refresh retries. */
     public void refreshIfPossible() {
-        renewal.tryNow();
+        periodicRefresh.tryNow();
     }
 
     private Map<String, String> read(Path file) {
@@ -150,6 +158,6 @@ public final class NodeNetworks implements ClientNetworks {
 
     @Deactivate
     public void close() {
-        renewal.close();
+        periodicRefresh.close();
     }
 }

@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Foretells what other options do to a broker group. */
+/** Describes the effects of changing a broker group's options. */
 final class OptionEffects {
 
     private static final String SYNC = "sync";
     private static final String RAFT = "raft";
 
-    /** When a send is answered, by strategy. */
-    private static final Map<String, String> ANSWERS =
+    /** The condition for acknowledging a send, by strategy. */
+    private static final Map<String, String> ACK_CONDITIONS =
             Map.of(
                     SYNC,
                     "every replica in sync has the message",
@@ -31,7 +31,7 @@ final class OptionEffects {
                     RAFT,
                     "more than half of its replicas have the message");
 
-    /** Options that have messages deleted, and which. */
+    /** The retention options, each with a description of the messages that it deletes. */
     private static final Map<String, String> RETENTION =
             new TreeMap<>(
                     Map.of(
@@ -42,7 +42,7 @@ final class OptionEffects {
 
     private OptionEffects() {}
 
-    /** By which a master takes writes and answers them. */
+    /** The strategy and options under which a master accepts and acknowledges writes. */
     private record Rule(String strategy, GroupOptions options) {
         static Rule of(Map<String, String> options) {
             return new Rule(
@@ -70,14 +70,16 @@ final class OptionEffects {
     }
 
     /**
-     * @param view of the controller now
-     * @param wanted all that the document shall say of the group
+     * Returns the effects of applying new options to a group, one sentence each.
+     *
+     * @param view the controller's current view
+     * @param desired all options that the document is to hold for the group
      */
-    static List<String> of(ControllerView view, GroupRecord group, Map<String, String> wanted) {
-        List<String> effects = new ArrayList<>(FailoverEffects.of(group, wanted));
-        foretellPlaces(group, wanted, effects);
+    static List<String> of(ControllerView view, GroupRecord group, Map<String, String> desired) {
+        List<String> effects = new ArrayList<>(FailoverEffects.of(group, desired));
+        describePlacement(group, desired, effects);
         group.options().keySet().stream()
-                .filter(option -> !wanted.containsKey(option))
+                .filter(option -> !desired.containsKey(option))
                 .filter(option -> !option.equals(Configuration.DRAINED))
                 .filter(option -> !FailoverEffects.covers(option))
                 .forEach(
@@ -92,43 +94,45 @@ final class OptionEffects {
                                                                         + " keep are deleted"
                                                                         + " permanently"
                                                                 : "")));
-        Optional<Map<String, String>> obeyed = options(view, group);
-        foretellDeletion(group, obeyed.orElse(group.options()), wanted, effects);
-        obeyed.ifPresent(
-                now -> foretell(group, Rule.of(now), Rule.of(merged(now, wanted)), effects));
+        Optional<Map<String, String>> applied = options(view, group);
+        describeDeletion(group, applied.orElse(group.options()), desired, effects);
+        applied.ifPresent(
+                now ->
+                        describeWriteRule(
+                                group, Rule.of(now), Rule.of(merged(now, desired)), effects));
         return effects;
     }
 
-    /** Which messages go that would have stayed. */
-    private static void foretellDeletion(
+    /** Describes the messages that stricter retention would delete. */
+    private static void describeDeletion(
             GroupRecord group,
             Map<String, String> now,
-            Map<String, String> wanted,
+            Map<String, String> desired,
             List<String> effects) {
         RETENTION.forEach(
                 (option, messages) -> {
-                    if (bound(wanted, option) < bound(now, option)) {
+                    if (limit(desired, option) < limit(now, option)) {
                         effects.add(
                                 "Group %s: %s are deleted permanently within seconds, read or not"
                                         .formatted(
                                                 group.group(),
-                                                messages.formatted(wanted.get(option))));
+                                                messages.formatted(desired.get(option))));
                     }
                 });
     }
 
-    private static long bound(Map<String, String> options, String option) {
+    private static long limit(Map<String, String> options, String option) {
         long value = Long.parseLong(options.getOrDefault(option, "0"));
         return value == 0 ? Long.MAX_VALUE : value;
     }
 
-    private static void foretellPlaces(
-            GroupRecord group, Map<String, String> wanted, List<String> effects) {
-        List<NodeId> members = Configuration.nodes(wanted, Configuration.MEMBERS);
+    private static void describePlacement(
+            GroupRecord group, Map<String, String> desired, List<String> effects) {
+        List<NodeId> members = Configuration.nodes(desired, Configuration.MEMBERS);
         if (!members.isEmpty() && !members.equals(group.members())) {
             effects.add("Group %s: its replicas will be on %s".formatted(group.group(), members));
         }
-        List<NodeId> drained = Configuration.nodes(wanted, Configuration.DRAINED);
+        List<NodeId> drained = Configuration.nodes(desired, Configuration.DRAINED);
         if (!drained.equals(Configuration.nodes(group.options(), Configuration.DRAINED))) {
             effects.add(
                     drained.isEmpty()
@@ -138,7 +142,10 @@ final class OptionEffects {
         }
     }
 
-    /** What the master obeys now; where there is none, any replica. */
+    /**
+     * Returns the options that the master currently applies, or those of any replica if there is no
+     * master.
+     */
     private static Optional<Map<String, String>> options(ControllerView view, GroupRecord group) {
         List<ReplicaView> replicas =
                 view.replicas().stream()
@@ -151,50 +158,53 @@ final class OptionEffects {
                 .map(ReplicaView::options);
     }
 
-    private static Map<String, String> merged(Map<String, String> now, Map<String, String> wanted) {
+    private static Map<String, String> merged(
+            Map<String, String> now, Map<String, String> desired) {
         Map<String, String> all = new HashMap<>(now);
-        all.putAll(wanted);
+        all.putAll(desired);
         return all;
     }
 
-    private static void foretell(GroupRecord group, Rule now, Rule then, List<String> effects) {
+    private static void describeWriteRule(
+            GroupRecord group, Rule now, Rule next, List<String> effects) {
         String name = "Group " + group.group() + ": ";
         int inSync = group.inSync().size();
-        boolean stoodBefore = now.refuses(inSync);
-        boolean stands = then.refuses(inSync);
-        if (!then.strategy().equals(now.strategy())) {
-            String when = ANSWERS.getOrDefault(then.strategy(), then.strategy() + " says so");
+        boolean wasRefusing = now.refuses(inSync);
+        boolean isRefusing = next.refuses(inSync);
+        if (!next.strategy().equals(now.strategy())) {
+            String when =
+                    ACK_CONDITIONS.getOrDefault(next.strategy(), next.strategy() + " says so");
             effects.add(name + "a send is acknowledged when " + when);
-            if (then.strategy().equals(RAFT) || now.strategy().equals(RAFT)) {
+            if (next.strategy().equals(RAFT) || now.strategy().equals(RAFT)) {
                 effects.add(
                         name + "it accepts no writes for about a second, until it has a master");
             }
         }
-        if (then.refuses(group.members().size())) {
+        if (next.refuses(group.members().size())) {
             effects.add(
                     name
                             + "it has %s replicas, so that under strategy sync it never accepts writes"
                                     .formatted(group.members().size()));
-        } else if (stands && !stoodBefore) {
+        } else if (isRefusing && !wasRefusing) {
             effects.add(
                     name
                             + "under strategy sync it accepts no writes until %s replicas are in sync; now it is %s"
-                                    .formatted(then.options().minInSync(), group.inSync()));
-        } else if (stoodBefore && !stands) {
+                                    .formatted(next.options().minInSync(), group.inSync()));
+        } else if (wasRefusing && !isRefusing) {
             effects.add(name + "it accepts writes again immediately");
         }
-        if (then.isUnsaferThan(now)) {
+        if (next.isUnsaferThan(now)) {
             effects.add(
                     name
                             + "messages acknowledged by fewer than %s replicas are lost if those disks fail"
                                     .formatted(now.options().minInSync()));
         }
-        if (then.options().inSyncLagMs() != now.options().inSyncLagMs()) {
+        if (next.options().inSyncLagMs() != now.options().inSyncLagMs()) {
             effects.add(
                     name
                             + "a replica leaves the in-sync set when it delays a commit for %s ms; before it was %s ms"
                                     .formatted(
-                                            then.options().inSyncLagMs(),
+                                            next.options().inSyncLagMs(),
                                             now.options().inSyncLagMs()));
         }
     }

@@ -3,16 +3,16 @@ package io.waystation.management.connect;
 import java.util.List;
 
 /**
- * A broker group as it is now.
+ * The current state of a broker group.
  *
- * @param strategy by which it replicates; empty while no replica answers
- * @param term of the present or the last master, such as {@code 0.0.2}; empty while nobody knows
- * @param master node that is; empty: there is none now
- * @param members nodes that have a replica, the preferred master first
- * @param inSync nodes of the in-sync set
- * @param minInSync the smallest in-sync set with which it takes messages; 0 while no replica
- *     answers
- * @param replicas one for each member, in their order
+ * @param strategy the replication strategy; empty while no replica responds
+ * @param term the term of the current or last master, such as {@code 0.0.2}; empty if unknown
+ * @param master the master's node; empty if there is no master
+ * @param members the nodes that host a replica, preferred master first
+ * @param inSync the nodes of the in-sync set
+ * @param minInSync the minimum size of the in-sync set for accepting messages; 0 while no replica
+ *     responds
+ * @param replicas one replica per member, in the order of {@code members}
  */
 public record BrokerGroup(
         String name,
@@ -25,17 +25,26 @@ public record BrokerGroup(
         Knowledge knowledge,
         List<Replica> replicas) {
 
-    /** What is known of the in-sync set. */
+    /** How the group's in-sync set is maintained, and how far it can be trusted. */
     public enum Knowledge {
-        /** No controller looks after it. */
+        /** No controller manages the group. */
         ALONE,
-        /** Its strategy elects by itself: in the set is who follows its master closely. */
+        /**
+         * The strategy elects its own master. The in-sync set holds the replicas that keep up with
+         * that master.
+         */
         SELF_ELECTED,
-        /** New to the controller: it elects nobody before all members are back. */
+        /**
+         * The group is new to the controller, which elects no master until all members have
+         * reported.
+         */
         ADOPTING,
-        /** Nobody is known to have all: the controller waits until all of the set is back. */
+        /**
+         * No replica is known to have all committed messages. The controller waits until the entire
+         * in-sync set is back.
+         */
         IN_DOUBT,
-        /** Who is in the set has every committed message. */
+        /** Every replica in the in-sync set has all committed messages. */
         SETTLED
     }
 

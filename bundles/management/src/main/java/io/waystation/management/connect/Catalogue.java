@@ -7,42 +7,48 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * All topics, or all consumer groups, of the cluster as they are now: brokers are asked each time,
- * but only send what has changed. Any thread.
+ * A cache of all topics, or all consumer groups, of the cluster. Each read revalidates it with the
+ * brokers, which send only changes. Thread-safe.
  *
- * @param <S> settings as brokers have them
- * @param <T> what operators see of them
+ * @param <S> the settings type that brokers return
+ * @param <T> the type displayed to operators
  */
 final class Catalogue<S, T extends Comparable<T>> {
 
-    /** Of more than that nothing is kept, and all of them come each time. */
-    private static final int KEPT_MAX = 200_000;
+    /**
+     * Maximum number of cached entries. A larger list is not cached and is fetched in full each
+     * time.
+     */
+    private static final int CACHED_MAX = 200_000;
 
-    private final UnaryOperator<Settings<S>> renew;
-    private final Function<S, T> shown;
-    private Settings<S> known = Settings.unknown();
+    private final UnaryOperator<Settings<S>> refresh;
+    private final Function<S, T> converter;
+    private Settings<S> cached = Settings.unknown();
     private List<T> all = List.of();
 
     /**
-     * @param renew asks brokers for what has changed; answers what it was given if nothing has
+     * Creates an empty cache.
+     *
+     * @param refresh fetches changes from the brokers; returns its argument if nothing has changed
+     * @param converter converts broker settings to the displayed type
      */
-    Catalogue(UnaryOperator<Settings<S>> renew, Function<S, T> shown) {
-        this.renew = renew;
-        this.shown = shown;
+    Catalogue(UnaryOperator<Settings<S>> refresh, Function<S, T> converter) {
+        this.refresh = refresh;
+        this.converter = converter;
     }
 
-    /** By name. */
-    synchronized List<T> now() {
-        Settings<S> now = renew.apply(known);
-        if (now == known) {
+    /** Returns the current entries, sorted by name. */
+    synchronized List<T> current() {
+        Settings<S> now = refresh.apply(cached);
+        if (now == cached) {
             return all;
         }
-        List<T> sorted = now.all().values().stream().map(shown).sorted().toList();
-        if (sorted.size() <= KEPT_MAX) {
-            known = now;
+        List<T> sorted = now.all().values().stream().map(converter).sorted().toList();
+        if (sorted.size() <= CACHED_MAX) {
+            cached = now;
             all = sorted;
         } else {
-            known = Settings.unknown();
+            cached = Settings.unknown();
             all = List.of();
         }
         return sorted;

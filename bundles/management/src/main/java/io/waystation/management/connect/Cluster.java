@@ -30,7 +30,10 @@ import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** The cluster as its clients see it. The client is made when it is first needed. Any thread. */
+/**
+ * The management plane's client connection to the cluster. The client is created on first use.
+ * Thread-safe.
+ */
 public final class Cluster implements AutoCloseable {
 
     /** The console's own client group. Its offsets mark the dead letters that were resent. */
@@ -55,8 +58,11 @@ public final class Cluster implements AutoCloseable {
     private boolean closed;
 
     /**
-     * @param nameServers {@code host:port}, several joined by {@code ;}; empty while there is none
-     * @param keys of this node, for brokers that ask for them
+     * Creates the connection lazily.
+     *
+     * @param nameServers supplies {@code host:port} addresses joined by {@code ;}, or empty while
+     *     there are none
+     * @param keys supplies this node's credentials, for brokers that enforce access control
      */
     public Cluster(
             Supplier<String> nameServers, Supplier<Optional<Credentials>> keys, NodeTls tls) {
@@ -65,12 +71,12 @@ public final class Cluster implements AutoCloseable {
         this.keys = keys;
     }
 
-    /** Where clients of this cluster find their name servers; empty while there are none. */
+    /** Returns the name server addresses that clients use, or empty while there are none. */
     String nameServers() {
         return nameServers.get();
     }
 
-    /** Returns the TLS service by which this node connects. */
+    /** Returns the TLS service that this node uses for its connections. */
     public NodeTls tls() {
         return tls;
     }
@@ -79,14 +85,16 @@ public final class Cluster implements AutoCloseable {
         return client().admin();
     }
 
-    /** All topics, those of the system, retries and dead letters too, by name. */
+    /** Returns all topics, including system, retry and dead-letter topics, sorted by name. */
     public List<Topic> topics() {
-        return topics.now();
+        return topics.current();
     }
 
-    /** All consumer groups, by name. */
+    /** Returns all consumer groups except the console's own, sorted by name. */
     public List<ConsumerGroup> groups() {
-        return groups.now().stream().filter(group -> !group.name().equals(CONSOLE_GROUP)).toList();
+        return groups.current().stream()
+                .filter(group -> !group.name().equals(CONSOLE_GROUP))
+                .toList();
     }
 
     public boolean hasTopic(String name) {
@@ -94,12 +102,12 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Asks the same about each of some names, all at once.
+     * Requests the message count of each topic or group concurrently.
      *
-     * @return by name, without those that have no answer
+     * @return the loads by name, omitting the names whose request failed
      */
     public Map<String, Load> loads(
-            Collection<String> names, BiFunction<Admin, String, MessageCount> question) {
+            Collection<String> names, BiFunction<Admin, String, MessageCount> request) {
         Admin admin = admin();
         Map<String, Load> loads = new ConcurrentHashMap<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -107,7 +115,7 @@ public final class Cluster implements AutoCloseable {
                 threads.execute(
                         () -> {
                             try {
-                                MessageCount count = question.apply(admin, name);
+                                MessageCount count = request.apply(admin, name);
                                 loads.put(name, new Load(count.messages(), count.perSecond()));
                             } catch (WaystationException e) {
                                 LOG.debug(
@@ -125,14 +133,14 @@ public final class Cluster implements AutoCloseable {
         if (closed) {
             throw new ManagementException(Reason.FAILED, "The node is shutting down");
         }
-        Waystation made = client;
+        Waystation current = client;
         String list = nameServers.get();
-        if (made == null || !(list.isEmpty() || list.equals(connectedTo))) {
+        if (current == null || !(list.isEmpty() || list.equals(connectedTo))) {
             if (list.isEmpty()) {
                 throw new ManagementException(
                         Reason.FAILED, "The name server of this node does not respond yet");
             }
-            made =
+            current =
                     Waystation.connect(
                             ClientOptions.of(list)
                                     .tls(
@@ -146,9 +154,9 @@ public final class Cluster implements AutoCloseable {
             closeRetired();
             retired = client;
             connectedTo = list;
-            client = made;
+            client = current;
         }
-        return made;
+        return current;
     }
 
     private synchronized void closeRetired() {
@@ -160,15 +168,15 @@ public final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        Waystation made;
+        Waystation current;
         synchronized (this) {
             closed = true;
-            made = client;
+            current = client;
             client = null;
             closeRetired();
         }
-        if (made != null) {
-            made.close();
+        if (current != null) {
+            current.close();
         }
     }
 

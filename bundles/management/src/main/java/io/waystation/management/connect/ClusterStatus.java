@@ -7,24 +7,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The cluster as it is now.
+ * A snapshot of the cluster's broker groups and their traffic.
  *
- * @param nameServers as clients are given them
+ * @param nameServers the name server addresses that clients use
  */
 public record ClusterStatus(String nameServers, List<Group> groups) {
 
     public static final Action SEE_CLUSTER = Action.of("SEE_CLUSTER", Role.VIEWER);
 
     /**
-     * A broker group.
+     * The status of one broker group.
      *
-     * @param zone empty: it says none
-     * @param replicas addresses by id; 0 is the master
-     * @param answers whether its master answers
-     * @param inPerSecond messages stored per second, of the last ten seconds
-     * @param outPerSecond messages delivered per second, of the last ten seconds
-     * @param total messages stored since it started
-     * @param diskPercent of its disk in use
+     * @param zone the group's zone; empty if it reports none
+     * @param replicas the replica addresses by broker id; id 0 is the master
+     * @param answers whether the master responds
+     * @param inPerSecond messages stored per second, averaged over ten seconds
+     * @param outPerSecond messages delivered per second, averaged over ten seconds
+     * @param total messages stored since the master started
+     * @param diskPercent the master's disk usage in percent
      */
     public record Group(
             String name,
@@ -45,7 +45,7 @@ public record ClusterStatus(String nameServers, List<Group> groups) {
         return groups.stream().mapToDouble(Group::outPerSecond).sum();
     }
 
-    /** Messages stored since the masters started. */
+    /** Returns the number of messages stored since the masters started. */
     public long total() {
         return groups.stream().mapToLong(Group::total).sum();
     }

@@ -6,10 +6,10 @@ import io.waystation.wire.message.Names;
 import java.util.Optional;
 
 /**
- * A consumer group.
+ * The settings of a consumer group.
  *
- * @param retriesMax redeliveries before a message is a dead letter
- * @param mayConsume whether its members get messages
+ * @param retriesMax the number of redeliveries before a message is dead-lettered
+ * @param mayConsume whether consumption is enabled
  */
 public record ConsumerGroup(String name, int retriesMax, boolean mayConsume)
         implements Comparable<ConsumerGroup> {
@@ -32,7 +32,10 @@ public record ConsumerGroup(String name, int retriesMax, boolean mayConsume)
                 config.groupName(), config.retryMaxTimes(), config.consumeEnable());
     }
 
-    /** The topic where its dead letters are, once there is one. */
+    /**
+     * Returns the name of the group's dead-letter topic, which is created with the first dead
+     * letter.
+     */
     public String deadLetters() {
         return Names.dlqTopic(name);
     }

@@ -29,8 +29,8 @@ import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 
 /**
- * Puts together what the controller has decided about groups and what their replicas say of
- * themselves. Any thread.
+ * Builds the state of broker groups by combining the controller's records with the status that the
+ * replicas report. Thread-safe.
  */
 public final class GroupReader {
 
@@ -40,9 +40,9 @@ public final class GroupReader {
     private final Controller controller;
 
     /**
-     * What was learned about one time.
+     * A snapshot of the cluster, gathered at approximately one point in time.
      *
-     * @param view null on a node that is alone
+     * @param view the controller's view; null on a standalone node
      * @param replicas the status of the replicas that have a route, by group
      */
     public record Reading(
@@ -57,18 +57,21 @@ public final class GroupReader {
 
     public Reading read() {
         ControllerView view = controller.view().orElse(null);
-        return reading(view, ask());
-    }
-
-    /** The same, with what a majority of the voters has heard of replicas last. */
-    public Reading readWidely() {
-        return reading(controller.wideView().orElse(null), ask());
+        return reading(view, queryReplicas());
     }
 
     /**
-     * What the controller says of those that have been asked.
+     * Reads the cluster like {@link #read}, and includes the last replica reports that a majority
+     * of the voters has received.
+     */
+    public Reading readWidely() {
+        return reading(controller.wideView().orElse(null), queryReplicas());
+    }
+
+    /**
+     * Combines replica statuses that were already fetched with the controller's current view.
      *
-     * @throws ManagementException FAILED while no voter leads
+     * @throws ManagementException FAILED if the controller has no leader
      */
     public List<BrokerGroup> groups(Map<String, List<ReplicaFacts>> facts) {
         return reading(controller.view().orElse(null), facts).groups();
@@ -77,128 +80,132 @@ public final class GroupReader {
     private static Reading reading(
             @Nullable ControllerView view, Map<String, List<ReplicaFacts>> facts) {
         if (view == null) {
-            return new Reading(view, alone(facts), facts);
+            return new Reading(view, standalone(facts), facts);
         }
         List<BrokerGroup> groups = new ArrayList<>();
         for (GroupRecord group : view.state().groups().values()) {
             String name = group.group().value();
-            List<ReplicaFacts> said = facts.getOrDefault(name, List.of());
-            // Replicas of a strategy that elects by itself never report to the controller.
-            boolean isDecided = !group.registrations().isEmpty() || said.isEmpty();
-            groups.add(isDecided ? decided(group, said) : selfElected(group, said));
+            List<ReplicaFacts> reports = facts.getOrDefault(name, List.of());
+            // Replicas of a strategy that elects its own master never register with the controller.
+            boolean isDecided = !group.registrations().isEmpty() || reports.isEmpty();
+            groups.add(isDecided ? decided(group, reports) : selfElected(group, reports));
         }
         return new Reading(view, groups, facts);
     }
 
-    /** What all replicas say that the name servers know, by group. */
-    public Map<String, List<ReplicaFacts>> ask() {
-        return ask(Admin::brokerRuntime);
+    /** Fetches the status of every replica that the name servers list, by group. */
+    public Map<String, List<ReplicaFacts>> queryReplicas() {
+        return queryReplicas(Admin::brokerRuntime);
     }
 
     /**
-     * The same with another question.
+     * Sends a request to every replica that the name servers list, and returns the responses by
+     * group.
      *
-     * @param question to a broker at an address
+     * @param request sends the request to the broker at an address
      */
-    public Map<String, List<ReplicaFacts>> ask(
-            BiFunction<Admin, String, Map<String, String>> question) {
+    public Map<String, List<ReplicaFacts>> queryReplicas(
+            BiFunction<Admin, String, Map<String, String>> request) {
         Admin admin = cluster.admin();
         Collection<BrokerData> brokers = admin.cluster().brokers().values();
-        Map<String, List<CompletableFuture<ReplicaFacts>>> asked = new TreeMap<>();
-        // One that hangs does not hold up the others.
+        Map<String, List<CompletableFuture<ReplicaFacts>>> pending = new TreeMap<>();
+        // Query the replicas concurrently, so that one that hangs does not delay the others.
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (BrokerData broker : brokers) {
-                asked.put(
+                pending.put(
                         broker.brokerName(),
                         broker.addresses().values().stream()
                                 .map(
                                         address ->
                                                 CompletableFuture.supplyAsync(
-                                                        () -> ask(admin, address, question),
+                                                        () ->
+                                                                queryReplicas(
+                                                                        admin, address, request),
                                                         threads))
                                 .toList());
             }
         }
-        Map<String, List<ReplicaFacts>> said = new LinkedHashMap<>();
-        asked.forEach(
-                (name, answers) ->
-                        said.put(name, answers.stream().map(CompletableFuture::join).toList()));
-        return said;
+        Map<String, List<ReplicaFacts>> reports = new LinkedHashMap<>();
+        pending.forEach(
+                (name, responses) ->
+                        reports.put(
+                                name, responses.stream().map(CompletableFuture::join).toList()));
+        return reports;
     }
 
-    private static ReplicaFacts ask(
-            Admin admin, String address, BiFunction<Admin, String, Map<String, String>> question) {
+    private static ReplicaFacts queryReplicas(
+            Admin admin, String address, BiFunction<Admin, String, Map<String, String>> request) {
         try {
-            return new ReplicaFacts(address, question.apply(admin, address));
+            return new ReplicaFacts(address, request.apply(admin, address));
         } catch (WaystationException e) {
             LOG.debug("{} does not respond: {}", address, e.toString());
             return new ReplicaFacts(address, Map.of());
         }
     }
 
-    /** Groups that no controller looks after: their replicas are all there is to go by. */
-    public static List<BrokerGroup> alone(Map<String, List<ReplicaFacts>> facts) {
+    /** Builds the groups that no controller manages, from their replicas' reports only. */
+    public static List<BrokerGroup> standalone(Map<String, List<ReplicaFacts>> facts) {
         return facts.entrySet().stream()
-                .map(group -> alone(group.getKey(), group.getValue()))
+                .map(group -> standalone(group.getKey(), group.getValue()))
                 .toList();
     }
 
-    static BrokerGroup alone(String name, List<ReplicaFacts> said) {
-        ReplicaFacts speaker = newest(said);
+    static BrokerGroup standalone(String name, List<ReplicaFacts> reports) {
+        ReplicaFacts authority = newest(reports);
         return new BrokerGroup(
                 name,
-                speaker.strategy(),
-                text(speaker.term()),
-                speaker.master(),
-                said.stream().map(ReplicaFacts::node).filter(node -> !node.isEmpty()).toList(),
-                speaker.inSync(),
-                speaker.minInSync(),
+                authority.strategy(),
+                text(authority.term()),
+                authority.master(),
+                reports.stream().map(ReplicaFacts::node).filter(node -> !node.isEmpty()).toList(),
+                authority.inSync(),
+                authority.minInSync(),
                 Knowledge.ALONE,
-                said.stream()
+                reports.stream()
                         .map(
                                 facts ->
                                         replica(
                                                 facts.node(),
                                                 facts,
-                                                speaker,
+                                                authority,
                                                 new Standing(
-                                                        speaker.inSync().contains(facts.node()),
+                                                        authority.inSync().contains(facts.node()),
                                                         false,
                                                         false,
                                                         false)))
                         .toList());
     }
 
-    /** A group of which the controller knows nothing but the members. */
-    static BrokerGroup selfElected(GroupRecord group, List<ReplicaFacts> said) {
-        ReplicaFacts speaker = newest(said);
-        Map<String, ReplicaFacts> byNode = byNode(said);
+    /** Builds a group that elects its own master. The controller knows only its members. */
+    static BrokerGroup selfElected(GroupRecord group, List<ReplicaFacts> reports) {
+        ReplicaFacts authority = newest(reports);
+        Map<String, ReplicaFacts> byNode = byNode(reports);
         List<Replica> replicas = new ArrayList<>();
         for (String member : names(group.members())) {
-            boolean inSync = speaker.inSync().contains(member);
+            boolean inSync = authority.inSync().contains(member);
             boolean isDrained = group.isDrained(new NodeId(member));
             replicas.add(
                     replica(
                             member,
                             byNode.getOrDefault(member, ReplicaFacts.NONE),
-                            speaker,
+                            authority,
                             new Standing(inSync, inSync && !isDrained, isDrained, false)));
         }
         return new BrokerGroup(
                 group.group().value(),
-                speaker.strategy(),
-                text(speaker.term()),
-                speaker.master(),
+                authority.strategy(),
+                text(authority.term()),
+                authority.master(),
                 names(group.members()),
-                speaker.inSync(),
-                speaker.minInSync(),
+                authority.inSync(),
+                authority.minInSync(),
                 Knowledge.SELF_ELECTED,
                 replicas);
     }
 
-    /** What is said in the highest term, by the master if it says something. */
-    public static ReplicaFacts newest(List<ReplicaFacts> said) {
-        return said.stream()
+    /** Returns the report with the highest term, preferring the master's. */
+    public static ReplicaFacts newest(List<ReplicaFacts> reports) {
+        return reports.stream()
                 .max(
                         Comparator.comparing(ReplicaFacts::term)
                                 .thenComparing(facts -> facts.state() == Replica.State.MASTER))
@@ -209,33 +216,33 @@ public final class GroupReader {
         return term.equals(Term.NONE) ? "" : term.toString();
     }
 
-    private static Map<String, ReplicaFacts> byNode(List<ReplicaFacts> said) {
+    private static Map<String, ReplicaFacts> byNode(List<ReplicaFacts> reports) {
         Map<String, ReplicaFacts> byNode = new LinkedHashMap<>();
-        said.forEach(facts -> byNode.putIfAbsent(facts.node(), facts));
+        reports.forEach(facts -> byNode.putIfAbsent(facts.node(), facts));
         return byNode;
     }
 
-    /** A group as the controller has it. */
-    static BrokerGroup decided(GroupRecord group, List<ReplicaFacts> said) {
+    /** Builds a group whose master the controller elects. */
+    static BrokerGroup decided(GroupRecord group, List<ReplicaFacts> reports) {
         NodeId master = group.master();
-        Map<String, ReplicaFacts> byNode = byNode(said);
-        ReplicaFacts speaker =
+        Map<String, ReplicaFacts> byNode = byNode(reports);
+        ReplicaFacts authority =
                 master == null
                         ? ReplicaFacts.NONE
                         : byNode.getOrDefault(master.value(), ReplicaFacts.NONE);
-        ReplicaFacts anybody =
-                said.stream()
+        ReplicaFacts anyReplica =
+                reports.stream()
                         .filter(facts -> !facts.strategy().isEmpty())
                         .findFirst()
                         .orElse(ReplicaFacts.NONE);
         return new BrokerGroup(
                 group.group().value(),
-                group.options().getOrDefault(GroupOptions.STRATEGY, anybody.strategy()),
+                group.options().getOrDefault(GroupOptions.STRATEGY, anyReplica.strategy()),
                 text(group.term()),
                 master == null ? "" : master.value(),
                 names(group.members()),
                 names(group.inSync()),
-                minInSync(group, anybody),
+                minInSync(group, anyReplica),
                 Knowledge.valueOf(group.phase().name()),
                 group.members().stream()
                         .map(
@@ -244,18 +251,21 @@ public final class GroupReader {
                                                 member.value(),
                                                 byNode.getOrDefault(
                                                         member.value(), ReplicaFacts.NONE),
-                                                speaker,
+                                                authority,
                                                 standing(group, member)))
                         .toList());
     }
 
-    /** The configuration document goes before the nodes' own settings. */
-    private static int minInSync(GroupRecord group, ReplicaFacts anybody) {
+    /**
+     * Returns {@code minInSync} from the configuration document, or else from a replica's own
+     * settings.
+     */
+    private static int minInSync(GroupRecord group, ReplicaFacts anyReplica) {
         String desired = group.options().get("minInSync");
-        return desired == null ? anybody.minInSync() : Integer.parseInt(desired);
+        return desired == null ? anyReplica.minInSync() : Integer.parseInt(desired);
     }
 
-    /** What the controller thinks of a replica. */
+    /** The controller's assessment of a replica. */
     private record Standing(boolean inSync, boolean electable, boolean drained, boolean inDoubt) {}
 
     private static Standing standing(GroupRecord group, NodeId member) {

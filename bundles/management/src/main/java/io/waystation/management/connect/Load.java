@@ -1,13 +1,13 @@
 package io.waystation.management.connect;
 
 /**
- * Messages of a topic that are there and come, or of a consumer group that are left and go.
+ * The message count and rate of a topic or a consumer group.
  *
- * @param messages in a topic; of a group those that it has still to consume
- * @param perSecond so many are stored in a topic, or consumed by a group, on the average of ten
- *     seconds
+ * @param messages the messages stored in a topic, or the backlog of a group
+ * @param perSecond the messages stored in a topic or consumed by a group per second, averaged over
+ *     ten seconds
  */
 public record Load(long messages, double perSecond) {
-    /** Stands for a load that could not be read. */
+    /** The placeholder for a load that could not be read. */
     public static final Load UNKNOWN = new Load(-1, -1);
 }

@@ -1,20 +1,19 @@
 package io.waystation.management.connect;
 
 /**
- * One node's copy of a broker group.
+ * One node's replica of a broker group.
  *
- * @param zone in which the node stands; empty while it does not answer
- * @param address {@code host:port} that clients are given; empty: the name servers know none
- * @param inSync whether it is in the in-sync set
- * @param electable whether it can become master now, by hand-over or by election
- * @param drained whether an operator wants no master on its node
- * @param inDoubt whether it may lack the end of what it once had, after a power cut or with another
- *     disk
- * @param committed position in the log, in bytes, up to which it knows it to be committed; -1:
- *     unknown
- * @param appended position at which its log ends; -1: unknown
- * @param lagBytes by which its log ends before the master's, both asked about the same time; -1:
- *     unknown
+ * @param zone the node's zone; empty while the replica does not respond
+ * @param address the {@code host:port} advertised to clients; empty if the name servers list none
+ * @param inSync whether the replica is in the in-sync set
+ * @param electable whether it can currently become master, by handover or election
+ * @param drained whether an operator has excluded its node from being a master
+ * @param inDoubt whether it may have lost the tail of its log, after a power failure or a disk
+ *     replacement
+ * @param committed the commit position known to the replica, in bytes; -1 if unknown
+ * @param appended the end position of its log; -1 if unknown
+ * @param lagBytes the distance of its log end from the master's, both sampled at about the same
+ *     time; -1 if unknown
  */
 public record Replica(
         String node,
@@ -29,17 +28,17 @@ public record Replica(
         long appended,
         long lagBytes) {
 
-    /** What it says that it is. */
+    /** The role that a replica reports. */
     public enum State {
         MASTER,
         SLAVE,
-        /** Follows the log, and has no vote. */
+        /** The replica receives the log but does not vote. */
         LEARNER,
-        /** Its strategy is missing: it can be read. */
+        /** The replica's strategy plugin is missing, so it serves only reads. */
         IDLE,
         STOPPING,
         STOPPED,
-        /** It does not answer. */
+        /** The replica does not respond. */
         SILENT
     }
 }

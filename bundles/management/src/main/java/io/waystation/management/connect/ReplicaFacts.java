@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** The status of the replica at an address. Immutable. */
 public record ReplicaFacts(String address, BrokerStatus status) {
 
-    /** A replica that does not respond. */
+    /** The status of a replica that does not respond. */
     public static final ReplicaFacts NONE = new ReplicaFacts("", BrokerStatus.NONE);
 
     /** Decodes a broker's runtime table. */
@@ -58,7 +58,7 @@ public record ReplicaFacts(String address, BrokerStatus status) {
         return status.inSync();
     }
 
-    /** Whether the replica has found that its own log differs from the group's. */
+    /** Returns whether the replica has detected that its own log differs from the group's. */
     boolean isDiverged() {
         return alarms().stream()
                 .anyMatch(
@@ -75,7 +75,7 @@ public record ReplicaFacts(String address, BrokerStatus status) {
         return status.appended();
     }
 
-    /** How much log there is before its end, holes left out. */
+    /** Returns the log's end position minus the bytes skipped by gaps. */
     long logged() {
         return appended() - status.gapBytes();
     }

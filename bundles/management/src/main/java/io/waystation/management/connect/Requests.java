@@ -7,7 +7,9 @@ import java.util.stream.Gatherers;
 
 /** Runs blocking broker requests with bounded concurrency. */
 public final class Requests {
-    /** A response can be several MiB. */
+    /**
+     * Maximum number of concurrent requests. It is low because one response can take several MiB.
+     */
     private static final int CONCURRENCY = 8;
 
     private Requests() {}

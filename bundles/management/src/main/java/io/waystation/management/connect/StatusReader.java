@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Map;
 
-/** Asks the name servers which broker groups there are, and each master how it does. Any thread. */
+/** Lists the broker groups from the name servers and fetches each master's status. Thread-safe. */
 public final class StatusReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(StatusReader.class);

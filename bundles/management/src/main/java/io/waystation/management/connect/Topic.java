@@ -5,11 +5,11 @@ import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.message.Names;
 
 /**
- * A topic as an operator declares it; on each broker group the same.
+ * The settings of a topic, which are the same in every broker group.
  *
- * @param readQueues queues that consumers share, 1 to 1024
- * @param writeQueues queues that producers write to, 1 to 1024
- * @param localFirst whether clients write and read in their own zone as long as it can be
+ * @param readQueues the number of queues that consumers share, 1 to 1024
+ * @param writeQueues the number of queues that producers write to, 1 to 1024
+ * @param localFirst whether clients write and read in their own zone whenever possible
  */
 public record Topic(
         String name,
@@ -39,7 +39,7 @@ public record Topic(
         return name.compareTo(other.name);
     }
 
-    /** For people, in one line. */
+    /** Returns a one-line, human-readable summary of the settings. */
     public String describe() {
         return "readQueues="
                 + readQueues

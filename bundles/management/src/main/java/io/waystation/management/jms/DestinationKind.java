@@ -1,6 +1,6 @@
 package io.waystation.management.jms;
 
-/** Queues and topics have separate namespaces. */
+/** The kind of a JMS destination. Queues and topics have separate namespaces. */
 public enum DestinationKind {
     QUEUE,
     TOPIC

@@ -7,10 +7,11 @@ import io.waystation.wire.jms.JmsFields;
 import java.util.List;
 
 /**
- * A JMS queue or topic. A topic's counts are sums over its subscriptions; its limits apply to each.
+ * A JMS queue or topic. A topic's counts are sums over its subscriptions; its limits apply to each
+ * subscription.
  *
- * @param depth unacknowledged messages, including those scheduled or being delivered
- * @param messagesMax like the other limits, 0 for unlimited
+ * @param depth the number of unacknowledged messages, including those scheduled or being delivered
+ * @param messagesMax the maximum number of messages; 0 means unlimited, as for the other limits
  * @param rocketmqTopic the linked RocketMQ topic; empty for none
  */
 public record JmsDestination(

@@ -65,7 +65,8 @@ public final class JmsManagement {
     /**
      * Creates a destination or changes the given settings.
      *
-     * @param settings by the names in {@link JmsDestination}; numbers are {@code Long}
+     * @param settings the values by the setting names in {@link JmsDestination}; numbers must be
+     *     {@code Long}
      */
     public JmsDestination put(DestinationKind kind, String name, Map<String, Object> settings) {
         context.change(
@@ -89,7 +90,7 @@ public final class JmsManagement {
     /**
      * Returns up to 100 available messages of a queue.
      *
-     * @param cursor from the previous page; empty for the first
+     * @param cursor the cursor from the previous page; empty for the first page
      */
     public JmsMessage.Page browse(String queue, String selector, String cursor) {
         return context.read(
@@ -133,7 +134,9 @@ public final class JmsManagement {
                                 selector));
     }
 
-    /** Returns matching dead letters to where they failed, and returns their number. */
+    /**
+     * Moves matching dead letters back to their original destinations, and returns their number.
+     */
     public long retry(String queue, String selector) {
         return context.apply(
                 MOVE_JMS_MESSAGES,

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 /**
  * A browsed message. Its body is never deserialized.
  *
- * @param destination where it was sent, which for a dead letter is not where it is
+ * @param destination the destination to which the message was sent; for a dead letter, the original
+ *     one
  * @param preview the first KiB of the body: text for a text message, otherwise hexadecimal; empty
  *     for a body that was sent in chunks
  */

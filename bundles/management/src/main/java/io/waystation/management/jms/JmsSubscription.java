@@ -6,9 +6,9 @@ import io.waystation.wire.jms.JmsFields;
 /**
  * A subscription to a JMS topic.
  *
- * @param id text, because it can exceed the precision of a JSON number
- * @param name empty for an unshared non-durable subscription
- * @param depth unacknowledged messages
+ * @param id the numeric id as a string, because it can exceed the precision of a JSON number
+ * @param name the subscription name; empty for an unshared non-durable subscription
+ * @param depth the number of unacknowledged messages
  */
 public record JmsSubscription(
         String id,

@@ -10,7 +10,7 @@ import io.waystation.wire.jms.JmsFields;
  */
 public record JmsTransaction(
         String xid, String state, long startedAtMs, long sends, long acknowledgements) {
-    /** What an operator can do with a branch. */
+    /** An operator's resolution of an in-doubt branch. */
     public enum Decision {
         COMMIT,
         ROLLBACK,

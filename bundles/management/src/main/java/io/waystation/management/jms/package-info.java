@@ -1,4 +1,7 @@
-/** The immutable views of JMS state that {@code JmsManagement} returns. */
+/**
+ * Management of JMS destinations, subscriptions and XA transactions, and the immutable views that
+ * it returns.
+ */
 @org.osgi.annotation.bundle.Export
 @org.osgi.annotation.versioning.Version("0.1.0")
 @NullMarked

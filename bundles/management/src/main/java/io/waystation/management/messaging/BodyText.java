@@ -6,10 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * The body of a message for people.
+ * A message body in displayable form.
  *
- * @param text the body where it is UTF-8, else its bytes as hexadecimal
- * @param isText which of them
+ * @param text the body if it is valid UTF-8, otherwise its bytes in hexadecimal
+ * @param isText whether {@code text} is the decoded body rather than hexadecimal
  */
 public record BodyText(String text, boolean isText) {
 

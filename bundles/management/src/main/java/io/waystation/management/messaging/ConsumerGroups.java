@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Consumer groups of the cluster, for one operator. Any thread. */
+/** Manages the cluster's consumer groups on behalf of one operator. Thread-safe. */
 public final class ConsumerGroups {
 
     public static final Action SEE_GROUPS = Action.of("SEE_GROUPS", Role.VIEWER);
@@ -42,21 +42,21 @@ public final class ConsumerGroups {
         this.cluster = cluster;
     }
 
-    /** By name. */
+    /** Returns all consumer groups, sorted by name. */
     public List<ConsumerGroup> list() {
         return context.read(SEE_GROUPS, cluster::groups);
     }
 
-    /** How many messages some groups have still to consume, and how many they do. */
+    /** Returns the backlog and consumption rate of the named groups. */
     public Map<String, Load> loads(Collection<String> names) {
         return context.read(SEE_GROUPS, () -> cluster.loads(names, Admin::groupCount));
     }
 
-    private boolean isThere(String name) {
+    private boolean exists(String name) {
         return cluster.groups().stream().anyMatch(group -> group.name().equals(name));
     }
 
-    /** How far it is in each queue, by topic. */
+    /** Returns the group's offsets in each queue, ordered by topic. */
     public List<QueueProgress> progress(String group) {
         return context.read(
                 SEE_GROUPS,
@@ -143,7 +143,7 @@ public final class ConsumerGroups {
                                         .sum()));
     }
 
-    /** Makes a group on every broker group. */
+    /** Creates a consumer group in every broker group. */
     public void create(String group, int retriesMax) {
         context.change(
                 CREATE_GROUP,
@@ -153,7 +153,7 @@ public final class ConsumerGroups {
                         throw new ManagementException(
                                 Reason.INVALID, "The number of retries must not be negative");
                     }
-                    if (isThere(group)) {
+                    if (exists(group)) {
                         throw Rejection.ALREADY_EXISTS.exception(group);
                     }
                     cluster.admin().putGroup(new SubscriptionGroupConfig(group, retriesMax));
@@ -166,7 +166,7 @@ public final class ConsumerGroups {
                 DELETE_GROUP,
                 new Change(group, "", ""),
                 () -> {
-                    if (!isThere(group)) {
+                    if (!exists(group)) {
                         throw new ManagementException(
                                 Reason.NOT_FOUND, "There is no group " + group);
                     }
@@ -174,7 +174,7 @@ public final class ConsumerGroups {
                 });
     }
 
-    /** What a reset would do; changes nothing. */
+    /** Previews an offset reset without changing anything. */
     public List<OffsetMove> previewReset(String group, String topic, ResetTarget target) {
         return context.preview(
                 RESET_OFFSETS,
@@ -207,10 +207,10 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Does what a preview has shown, and exactly that.
+     * Applies exactly the offset moves that a preview returned.
      *
-     * @throws ManagementException CONFLICT when members are connected, or when the group is no
-     *     longer where the preview found it
+     * @throws ManagementException CONFLICT if members are connected, or if the group's offsets have
+     *     changed since the preview
      */
     public void reset(String group, List<OffsetMove> moves) {
         context.change(

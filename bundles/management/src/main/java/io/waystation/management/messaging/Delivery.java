@@ -1,10 +1,10 @@
 package io.waystation.management.messaging;
 
 /**
- * How far a consumer group is with a message.
+ * The delivery state of a message in one consumer group.
  *
- * @param isConsumed whether it has gone on behind it
- * @param retries how often it was given to the group again
- * @param isDead whether the group has given up: it is among its dead letters
+ * @param isConsumed whether the group's committed offset has passed the message
+ * @param retries the number of redeliveries to the group
+ * @param isDead whether the message is in the group's dead-letter topic
  */
 public record Delivery(String group, boolean isConsumed, int retries, boolean isDead) {}

@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A message that is stored.
+ * A stored message.
  *
- * @param brokerGroup that has it; empty where only its place was asked for
- * @param id what its sender gave it
- * @param brokerId where the broker has it
- * @param tag empty: none
- * @param body as text where it is UTF-8, else as hexadecimal; empty, with {@code isText} false, if
- *     it cannot be decompressed
+ * @param brokerGroup the broker group that stores it; empty if it was looked up by its storage
+ *     position only
+ * @param id the id that the producer assigned
+ * @param brokerId the broker's message id, which encodes the storage position
+ * @param tag the tag; empty if there is none
+ * @param body the body as text if it is valid UTF-8, otherwise in hexadecimal; empty, with {@code
+ *     isText} false, if it cannot be decompressed
  * @param isText whether the body is text
  */
 public record FoundMessage(
@@ -53,7 +54,10 @@ public record FoundMessage(
                 message.properties());
     }
 
-    /** One unreadable body must not hide the other messages of a page. */
+    /**
+     * Decodes the body, or returns an empty one on failure, so that one unreadable body does not
+     * fail the entire page.
+     */
     private static BodyText decode(ReceivedMessage message) {
         try {
             return BodyText.of(message.body());

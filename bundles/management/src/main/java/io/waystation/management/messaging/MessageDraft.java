@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A message that is to be sent.
+ * A message to send.
  *
- * @param tag empty: none
- * @param properties the application's own
- * @param body null: that of the message of which this is a copy
+ * @param tag the tag; empty for none
+ * @param properties the user properties
+ * @param body the body; null to reuse the body of the message that is being resent
  */
 public record MessageDraft(
         String topic,
@@ -32,7 +32,10 @@ public record MessageDraft(
         properties = Collections.unmodifiableMap(new TreeMap<>(properties));
     }
 
-    /** What a stored message is when it is sent again; a dead letter goes to where it came from. */
+    /**
+     * Creates the draft that resends a stored message. A dead letter or retry is addressed to its
+     * original topic.
+     */
     public static MessageDraft copyOf(FoundMessage stored) {
         String origin = stored.properties().get(PropertyName.RETRY_TOPIC);
         boolean isCopy = Names.isDlqTopic(stored.topic()) || Names.isRetryTopic(stored.topic());
@@ -47,7 +50,9 @@ public record MessageDraft(
     }
 
     /**
-     * @param original body of the message of which this is a copy
+     * Builds the message to send.
+     *
+     * @param original the body to use if this draft has none
      */
     public Message message(byte[] original) {
         Message message =
@@ -69,7 +74,7 @@ public record MessageDraft(
         return message(new byte[0]).withBodyOf(stored);
     }
 
-    /** For the audit log. */
+    /** Returns a summary for the audit log, without the body. */
     String describe() {
         return "topic=%s tag=%s keys=%s properties=%s%s"
                 .formatted(topic, tag, keys, properties, body == null ? "" : " body changed");

@@ -17,7 +17,7 @@ import io.waystation.wire.message.Names;
 import java.util.Collection;
 import java.util.List;
 
-/** Messages of the cluster, for one operator. Any thread. */
+/** Looks up, sends and resends messages on behalf of one operator. Thread-safe. */
 public final class Messages {
 
     public static final Action SEND_MESSAGE = Action.of("SEND_MESSAGE", Role.OPERATOR);
@@ -36,12 +36,15 @@ public final class Messages {
         this.cluster = cluster;
     }
 
-    /** By the id that its sender gave it; more than one if it was sent again. */
+    /**
+     * Returns the messages with a producer-assigned id. There are several if the message was sent
+     * more than once.
+     */
     public List<FoundMessage> byId(String topic, String id) {
         return found(() -> cluster.admin().messagesById(topic, id));
     }
 
-    /** The newest with that key. */
+    /** Returns the newest messages with the given key. */
     public List<FoundMessage> byKey(String topic, String key) {
         return found(() -> cluster.admin().messagesByKey(topic, key, FOUND_MAX));
     }
@@ -55,7 +58,9 @@ public final class Messages {
                 SEE_MESSAGES, () -> search.run().stream().map(FoundMessage::of).toList());
     }
 
-    /** How far the consumer groups of its topic are with a message, by name. */
+    /**
+     * Returns a message's delivery state in each consumer group of its topic, sorted by group name.
+     */
     public List<Delivery> deliveries(FoundMessage message) {
         return context.read(
                 SEE_MESSAGES,
@@ -90,7 +95,7 @@ public final class Messages {
     /**
      * Sends a message.
      *
-     * @return its id
+     * @return the message's id
      */
     public String send(MessageDraft message) {
         return context.apply(
@@ -104,9 +109,9 @@ public final class Messages {
     }
 
     /**
-     * Sends a stored message again, as a new one.
+     * Sends a stored message again as a new message.
      *
-     * @param copy what is other than it was
+     * @param copy the message to send, including any edits
      * @return the new message's id
      */
     public String resend(FoundMessage stored, MessageDraft copy) {

@@ -1,19 +1,19 @@
 package io.waystation.management.messaging;
 
 /**
- * Where a group is to go on.
+ * The position to which a consumer group's offsets are reset.
  *
- * @param timeMs for {@code TIME}, epoch milliseconds
+ * @param timeMs the time in epoch milliseconds; used only with {@code TIME}
  */
 public record ResetTarget(Kind kind, long timeMs) {
 
-    /** The ways to say it. */
+    /** The type of a reset position. */
     public enum Kind {
-        /** At the oldest message. */
+        /** The oldest retained message. */
         START,
-        /** Behind the newest. */
+        /** The end of the queue, after the newest message. */
         END,
-        /** At the first message stored at or after a time. */
+        /** The first message stored at or after a given time. */
         TIME
     }
 }

@@ -1,16 +1,20 @@
 package io.waystation.management.messaging;
 
 /**
- * What a topic's coming to a broker group, or its going from there, amounts to.
+ * The addition of a topic to a broker group, or its removal from one.
  *
- * @param obstacle why it is not done, for people; empty: it can be, or is
+ * @param obstacle the failed precondition, in human-readable form; empty if the move is possible or
+ *     complete
  */
 public record TopicMove(String topic, String group, Kind kind, String obstacle) {
 
-    /** Which of the two it is. */
+    /** The direction of a move. */
     public enum Kind {
         ADD,
-        /** Nothing new is stored there; it goes when nobody has anything left to consume there. */
+        /**
+         * Stops writes to the topic in the group, and deletes it there once it has been fully
+         * consumed.
+         */
         REMOVE
     }
 
@@ -18,7 +22,7 @@ public record TopicMove(String topic, String group, Kind kind, String obstacle) 
         this(topic, group, kind, "");
     }
 
-    TopicMove unless(String reason) {
+    TopicMove withObstacle(String reason) {
         return new TopicMove(topic, group, kind, reason);
     }
 

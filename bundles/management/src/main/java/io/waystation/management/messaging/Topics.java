@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Topics of the cluster, for one operator. Any thread. */
+/** Manages the cluster's topics on behalf of one operator. Thread-safe. */
 public final class Topics {
 
     public static final Action SEE_TOPICS = Action.of("SEE_TOPICS", Role.VIEWER);
@@ -50,9 +50,9 @@ public final class Topics {
     }
 
     /**
-     * By name.
+     * Returns the topics, sorted by name.
      *
-     * @param all the system's, retries and dead letters, too
+     * @param all whether to include system, retry and dead-letter topics
      */
     public List<Topic> list(boolean all) {
         return context.read(
@@ -67,23 +67,25 @@ public final class Topics {
         return context.read(SEE_TOPICS, () -> current(name));
     }
 
-    /** How many messages would be lost with a topic. */
+    /** Returns the number of messages that deleting the topic would discard. */
     public long previewDelete(String name) {
         return context.preview(DELETE_TOPIC, () -> cluster.admin().topicCount(name).messages());
     }
 
-    /** How many messages some topics have, and how many come; without those that are gone. */
+    /**
+     * Returns the message count and rate of the named topics, omitting those that cannot be read.
+     */
     public Map<String, Load> loads(Collection<String> names) {
         return context.read(SEE_TOPICS, () -> cluster.loads(names, Admin::topicCount));
     }
 
-    /** How much of the traffic of topics that are local first stayed in its zone. */
+    /** Returns the share of each local-first topic's traffic that stayed in the clients' zone. */
     public List<ZoneTraffic> zoneTraffic() {
         return context.read(
                 SEE_TOPICS,
                 () ->
                         ZoneTraffic.of(
-                                reader.ask(Admin::zoneTraffic).values().stream()
+                                reader.queryReplicas(Admin::zoneTraffic).values().stream()
                                         .flatMap(List::stream)
                                         .toList()));
     }
@@ -92,7 +94,7 @@ public final class Topics {
         return cluster.topics().stream().filter(topic -> topic.name().equals(name)).findFirst();
     }
 
-    /** Makes a topic on every broker group. */
+    /** Creates a topic in every broker group. */
     public void create(Topic topic) {
         context.change(
                 CREATE_TOPIC,
@@ -106,35 +108,35 @@ public final class Topics {
     }
 
     /**
-     * Changes a topic in the broker groups that have it.
+     * Changes a topic in the broker groups that host it.
      *
-     * @param seen what the operator saw
-     * @throws ManagementException CONFLICT when it is no longer that
+     * @param seen the topic as the operator last saw it
+     * @throws ManagementException CONFLICT if the topic has changed since
      */
-    public void change(Topic seen, Topic wanted) {
-        change(CHANGE_TOPIC, seen, wanted);
+    public void change(Topic seen, Topic desired) {
+        change(CHANGE_TOPIC, seen, desired);
     }
 
-    private void change(Action action, Topic seen, Topic wanted) {
+    private void change(Action action, Topic seen, Topic desired) {
         context.change(
                 action,
-                new Change(wanted.name(), seen.describe(), wanted.describe()),
+                new Change(desired.name(), seen.describe(), desired.describe()),
                 () -> {
                     Topic now =
-                            current(wanted.name())
+                            current(desired.name())
                                     .orElseThrow(
                                             () ->
                                                     new ManagementException(
                                                             Reason.NOT_FOUND,
-                                                            "There is no topic " + wanted.name()));
+                                                            "There is no topic " + desired.name()));
                     if (!now.equals(seen)) {
                         throw Rejection.MODIFIED.exception(now.describe());
                     }
-                    cluster.admin().changeTopic(config(wanted));
+                    cluster.admin().changeTopic(config(desired));
                 });
     }
 
-    /** Zones of clients, each with the broker groups to which its producers would write. */
+    /** Returns the client zones, each with the broker groups to which its producers would write. */
     public List<Zone> previewLocalFirst() {
         return context.preview(
                 CHANGE_LOCAL_FIRST,
@@ -142,9 +144,9 @@ public final class Topics {
     }
 
     /**
-     * Has clients write and read a topic in their own zone as long as it can be, or no longer.
+     * Sets whether clients write and read a topic in their own zone whenever possible.
      *
-     * @return the topic as it is then
+     * @return the updated topic
      */
     public Topic localFirst(String name, boolean isOn) {
         Topic seen =
@@ -153,7 +155,7 @@ public final class Topics {
                                 () ->
                                         new ManagementException(
                                                 Reason.NOT_FOUND, "There is no topic " + name));
-        Topic wanted =
+        Topic desired =
                 new Topic(
                         name,
                         seen.readQueues(),
@@ -162,8 +164,8 @@ public final class Topics {
                         seen.writable(),
                         seen.ordered(),
                         isOn);
-        change(CHANGE_LOCAL_FIRST, seen, wanted);
-        return wanted;
+        change(CHANGE_LOCAL_FIRST, seen, desired);
+        return desired;
     }
 
     /** Deletes a topic with its messages. */
@@ -181,26 +183,30 @@ public final class Topics {
     }
 
     /**
-     * What it takes that a topic is in some broker groups and in no others.
+     * Previews assigning a topic to exactly the given broker groups.
      *
-     * @param groups empty: in all
-     * @throws ManagementException NOT_FOUND when there is no such topic or group
+     * @param groups the target groups; empty for all
+     * @throws ManagementException NOT_FOUND if the topic or a group does not exist
      */
     public List<TopicMove> previewSpread(String name, Set<String> groups) {
         return context.read(SEE_TOPICS, () -> spread(groups).plan(name));
     }
 
-    /** The same for all topics; what is left to be consumed is not looked at. */
+    /**
+     * Previews assigning all user topics to the given broker groups, without checking for
+     * unconsumed messages.
+     */
     public List<TopicMove> previewSpread(Set<String> groups) {
         return context.read(SEE_TOPICS, () -> spread(groups).plan(Topic::isUserTopic));
     }
 
     /**
-     * Has a topic in some broker groups and in no others. From others it goes when every message
-     * there is consumed by every group that wants it; until then nothing more is written to it
-     * there, and this is to be called again.
+     * Assigns a topic to exactly the given broker groups. In any other group it becomes read-only,
+     * and is deleted only if all its consumer groups have consumed it there. Call this method again
+     * until no removal is pending.
      *
-     * @return as {@link #previewSpread(String, Set)}, after it
+     * @return the moves, as in {@link #previewSpread(String, Set)}; a pending removal has an {@code
+     *     obstacle}
      */
     public List<TopicMove> spread(String name, Set<String> groups) {
         String to = groups.isEmpty() ? "all" : String.join("+", new TreeSet<>(groups));
@@ -209,12 +215,12 @@ public final class Topics {
                 new Change(name, "", "groups=" + to),
                 () -> {
                     checkName(name);
-                    return spread(groups).carryOut(name);
+                    return spread(groups).apply(name);
                 });
     }
 
-    private TopicSpread spread(Set<String> groups) {
-        return new TopicSpread(cluster.admin(), groups);
+    private TopicAssignment spread(Set<String> groups) {
+        return new TopicAssignment(cluster.admin(), groups);
     }
 
     private static void checkName(String topic) {

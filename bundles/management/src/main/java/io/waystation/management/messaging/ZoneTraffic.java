@@ -11,18 +11,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What clients in a zone have written and read of a topic that is local first, in the last hour,
- * and how much of it at broker groups whose master, or replica that was read from, is in the same
- * zone.
+ * The last hour's traffic of one zone's clients on a local-first topic. A message counts as local
+ * if the master that stored it, or the replica that served it, is in the clients' zone.
  *
- * @param zone of the clients, in small letters
+ * @param zone the clients' zone, in lower case
  */
 public record ZoneTraffic(String topic, String zone, Share written, Share read) {
 
     /**
-     * Messages.
+     * A message count and its local part.
      *
-     * @param local those that stayed in their zone
+     * @param local the messages that stayed in the clients' zone
      */
     public record Share(long local, long all) {
 
@@ -32,13 +31,13 @@ public record ZoneTraffic(String topic, String zone, Share written, Share read) 
             return new Share(local + other.local, all + other.all);
         }
 
-        /** So many of a hundred, 100 only if it was all; there has to be something. */
+        /** Returns the local share in percent, rounded down. {@code all} must not be 0. */
         public long percent() {
             return 100 * local / all;
         }
     }
 
-    /** Of what brokers have counted, by topic and zone. */
+    /** Sums the brokers' counters by topic and zone. */
     public static List<ZoneTraffic> of(Collection<ReplicaFacts> brokers) {
         Map<String, ZoneTraffic> all = new TreeMap<>();
         for (ReplicaFacts broker : brokers) {

@@ -30,38 +30,41 @@ import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
-/** What this node says and does: its log and its threads, for one operator. Any thread. */
+/** Gives one operator access to this node's log files and thread dump. Thread-safe. */
 public final class Diagnostics {
 
     public static final Action SEE_LOG = Action.of("SEE_LOG", Role.OPERATOR);
     public static final Action EXPORT_LOG = Action.of("EXPORT_LOG", Role.OPERATOR);
     public static final Action SEE_THREADS = Action.of("SEE_THREADS", Role.OPERATOR);
 
-    /** The log that is being written, in the log folder. */
+    /** The name of the current log file in the log directory. */
     public static final String LOG = "waystation.log";
 
-    /** Each begins with its time. */
-    private static final Pattern BETWEEN_ENTRIES = Pattern.compile("(?m)^(?=\\d{4}-)");
+    /** Splits the log into entries, each of which starts with a timestamp. */
+    private static final Pattern ENTRY_START = Pattern.compile("(?m)^(?=\\d{4}-)");
 
     private static final int ENTRIES_MAX = 500;
     private static final long READ_BYTES_MAX = 256 << 10;
     private static final long SEARCHED_BYTES_MAX = 4 << 20;
 
     private final ActionContext context;
-    private final Path folder;
+    private final Path directory;
 
     /**
-     * @param folder of the log
+     * Creates the feature for one session.
+     *
+     * @param directory the log directory
      */
-    public Diagnostics(ActionContext context, Path folder) {
+    public Diagnostics(ActionContext context, Path directory) {
         this.context = context;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /**
-     * The newest entries of the log, the last one at the end: 500 at the most, of the last 4 MiB.
+     * Returns up to 500 of the newest matching log entries, oldest first. At most the last 4 MiB
+     * are searched.
      *
-     * @param words each of which occurs in an entry, whether in capitals or not
+     * @param words search words, each of which must occur in an entry, ignoring case
      */
     @Endpoint(
             route = "GET /log",
@@ -71,37 +74,37 @@ public final class Diagnostics {
         return context.read(
                 SEE_LOG,
                 () -> {
-                    List<String> wanted =
+                    List<String> terms =
                             Arrays.stream(words.toLowerCase(Locale.ROOT).strip().split("\\s+"))
                                     .filter(word -> !word.isEmpty())
                                     .toList();
                     try {
                         return tail(
-                                end(wanted.isEmpty() ? READ_BYTES_MAX : SEARCHED_BYTES_MAX),
-                                wanted);
+                                readTail(terms.isEmpty() ? READ_BYTES_MAX : SEARCHED_BYTES_MAX),
+                                terms);
                     } catch (IOException e) {
                         throw unreadable(e);
                     }
                 });
     }
 
-    private String end(long bytesMax) throws IOException {
-        try (FileChannel file = FileChannel.open(folder.resolve(LOG))) {
+    private String readTail(long bytesMax) throws IOException {
+        try (FileChannel file = FileChannel.open(directory.resolve(LOG))) {
             long from = Math.max(0, file.size() - bytesMax);
             ByteBuffer bytes = ByteBuffer.allocate((int) (file.size() - from));
             while (bytes.hasRemaining() && file.read(bytes, from + bytes.position()) >= 0) {
-                // One read need not fill it.
+                // A single read may not fill the buffer.
             }
             return StandardCharsets.UTF_8.decode(bytes.flip()).toString();
         }
     }
 
-    /** With all lines of an entry, also those of a stack trace. */
-    static String tail(String log, List<String> wanted) {
+    /** Returns the last matching entries with all their lines, including stack traces. */
+    static String tail(String log, List<String> terms) {
         Deque<String> entries = new ArrayDeque<>();
-        for (String entry : (Iterable<String>) BETWEEN_ENTRIES.splitAsStream(log)::iterator) {
+        for (String entry : (Iterable<String>) ENTRY_START.splitAsStream(log)::iterator) {
             String text = entry.toLowerCase(Locale.ROOT);
-            if (wanted.stream().allMatch(text::contains)) {
+            if (terms.stream().allMatch(text::contains)) {
                 entries.add(entry);
                 if (entries.size() > ENTRIES_MAX) {
                     entries.remove();
@@ -111,7 +114,7 @@ public final class Diagnostics {
         return String.join("", entries);
     }
 
-    /** Names of the log's files, the newest first. */
+    /** Returns the names of the log files, newest first. */
     @Endpoint(
             route = "GET /log/files",
             action = "SEE_LOG",
@@ -121,7 +124,7 @@ public final class Diagnostics {
     }
 
     private List<String> names() {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.startsWith("waystation."))
                     .sorted(
@@ -134,9 +137,9 @@ public final class Diagnostics {
     }
 
     /**
-     * Hands out one of the {@link #files} as it is; that this was done is recorded.
+     * Writes one of the {@link #files} to the stream, unchanged. The export is audited.
      *
-     * @throws ManagementException NOT_FOUND when there is no such file
+     * @throws ManagementException NOT_FOUND if there is no such file
      */
     @Endpoint(
             route = "GET /log/files/{name}",
@@ -151,7 +154,7 @@ public final class Diagnostics {
                         throw new ManagementException(Reason.NOT_FOUND, "There is no log " + file);
                     }
                     try {
-                        long unused = Files.copy(folder.resolve(file), out);
+                        long unused = Files.copy(directory.resolve(file), out);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -160,10 +163,10 @@ public final class Diagnostics {
 
     private ManagementException unreadable(IOException e) {
         return new ManagementException(
-                Reason.FAILED, "The log cannot be read in " + folder + ": " + e, e);
+                Reason.FAILED, "The log cannot be read in " + directory + ": " + e, e);
     }
 
-    /** What each thread does now, as {@code jcmd Thread.print} says it. */
+    /** Returns a thread dump in the format of {@code jcmd Thread.print}. */
     public String threads() {
         return context.read(
                 SEE_THREADS,

@@ -4,8 +4,8 @@ import io.waystation.management.ActionContext;
 import io.waystation.management.connect.ClusterStatus;
 
 /**
- * What was measured of the cluster, as this node has seen it since it has a console, for one
- * operator. Any thread.
+ * Gives one operator access to the cluster metrics that this node's console has recorded.
+ * Thread-safe.
  */
 public final class History {
 
@@ -27,7 +27,10 @@ public final class History {
         return context.read(ClusterStatus.SEE_CLUSTER, store.traffic()::topics);
     }
 
-    /** When the newest step of {@link #read} ends, ms since 1970: there is nothing new before. */
+    /**
+     * Returns the end of the newest step that {@link #read} returns, in epoch milliseconds. The
+     * timeline is unchanged until this value advances.
+     */
     public long endMs(Period period) {
         return context.read(ClusterStatus.SEE_CLUSTER, () -> newestEndMs(period));
     }
@@ -38,7 +41,7 @@ public final class History {
         return measuredMs - measuredMs % period.stepMs();
     }
 
-    /** All lines of the last hour, day or month. */
+    /** Returns all series for the last hour, day or month. */
     public Timeline read(Period period) {
         return context.read(
                 ClusterStatus.SEE_CLUSTER,

@@ -27,13 +27,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What was measured, in a database of its own. All values of one time are one row of numbers; which
- * series they belong to, the row's layout, is written once for all rows that have the same. The
- * last minute can be lost with the process. Any thread.
+ * Stores the metrics history in its own database. All values of one sample form one row of numbers.
+ * The row's layout, which lists the series of those numbers, is stored once for all rows that share
+ * it. A crash can lose the last minute. Thread-safe.
  */
 public final class HistoryStore implements AutoCloseable {
 
-    /** Of one time; those behind them in their order are not kept. */
+    /** Maximum number of series per sample. Series that sort after this limit are dropped. */
     static final int SERIES_MAX = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryStore.class);
@@ -71,24 +71,24 @@ public final class HistoryStore implements AutoCloseable {
     }
 
     /**
-     * Opens the database, or makes it. One that is damaged is put aside: nobody is to do without
-     * the console for it.
+     * Opens or creates the database. A damaged database is moved aside, so that it does not keep
+     * the console from starting.
      *
-     * @throws ManagementException FAILED when it cannot be made either
+     * @throws ManagementException FAILED if a new database cannot be created either
      */
-    public static HistoryStore open(Path folder) {
+    public static HistoryStore open(Path directory) {
         try {
-            return new HistoryStore(database(folder));
+            return new HistoryStore(database(directory));
         } catch (ManagementException e) {
             LOG.warn("Failed to open the metrics history; archiving it and starting a new one", e);
-            putAside(folder);
-            return new HistoryStore(database(folder));
+            moveAside(directory);
+            return new HistoryStore(database(directory));
         }
     }
 
-    private static H2Database database(Path folder) {
+    private static H2Database database(Path directory) {
         return H2Database.open(
-                folder,
+                directory,
                 Schema.of(
                         NAME,
                         List.of(
@@ -99,9 +99,10 @@ public final class HistoryStore implements AutoCloseable {
                 WRITE_DELAY_MS);
     }
 
-    private static void putAside(Path folder) {
+    private static void moveAside(Path directory) {
         try {
-            DurableFiles.move(folder.resolve(NAME + ".mv.db"), folder.resolve(NAME + ".damaged"));
+            DurableFiles.move(
+                    directory.resolve(NAME + ".mv.db"), directory.resolve(NAME + ".damaged"));
         } catch (IOException e) {
             throw new ManagementException(
                     Reason.FAILED, "Failed to archive the metrics history: " + e, e);
@@ -114,26 +115,26 @@ public final class HistoryStore implements AutoCloseable {
                 + " (at_ms bigint primary key, layout bigint not null, numbers varbinary not null)";
     }
 
-    /** When the newest values were measured, ms since 1970; 0: there are none. */
+    /** Returns the time of the newest sample in epoch milliseconds, or 0 if there is none. */
     synchronized long newestMs(Resolution resolution) {
         return newest.getOrDefault(resolution, 0L);
     }
 
     /**
-     * Keeps what was measured at a time, in its step of {@link Resolution#FINE}. When a step of
-     * {@link Resolution#COARSE} is over by that, it gets one value of all that are in it, and what
-     * is too old is let go.
+     * Stores a sample at {@link Resolution#FINE} resolution. If the sample starts a new {@link
+     * Resolution#COARSE} step, the previous step is downsampled to one value per series, and
+     * expired rows are deleted.
      */
     public synchronized void add(long atMs, Map<Series, Double> values) {
         long before = newestMs(Resolution.FINE);
         put(Resolution.FINE, atMs, values);
         if (before > 0 && Resolution.COARSE.stepOf(before) < Resolution.COARSE.stepOf(atMs)) {
-            condense(Resolution.COARSE.stepOf(before));
-            letGo(atMs);
+            downsample(Resolution.COARSE.stepOf(before));
+            deleteExpired(atMs);
         }
     }
 
-    private void condense(long stepMs) {
+    private void downsample(long stepMs) {
         Map<Series, Double> values = new HashMap<>();
         for (Timeline.Line line :
                 read(Resolution.FINE, stepMs, Resolution.COARSE.stepMs(), 1).lines()) {
@@ -151,7 +152,7 @@ public final class HistoryStore implements AutoCloseable {
         }
         Set<Series> kept = values.size() > SERIES_MAX ? first(values.keySet()) : values.keySet();
         if (!layout.containsAll(kept)) {
-            begin(first(kept));
+            createLayout(first(kept));
         }
         ByteBuffer numbers = ByteBuffer.allocate(layout.size() * Float.BYTES);
         for (Series series : layout) {
@@ -173,8 +174,8 @@ public final class HistoryStore implements AutoCloseable {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** Makes a layout, and lets go of those that no row has any more. */
-    private void begin(Set<Series> series) {
+    /** Stores a new layout, and deletes the layouts that no row uses. */
+    private void createLayout(Set<Series> series) {
         change(
                 "delete from layout where id not in (select layout from "
                         + Resolution.FINE.table()
@@ -189,9 +190,9 @@ public final class HistoryStore implements AutoCloseable {
                 series.stream().map(Series::toString).collect(Collectors.joining("\n")));
     }
 
-    private void letGo(long nowMs) {
+    private void deleteExpired(long nowMs) {
         for (Resolution each : Resolution.values()) {
-            change("delete from " + each.table() + " where at_ms < ?", nowMs - each.keptMs());
+            change("delete from " + each.table() + " where at_ms < ?", nowMs - each.retentionMs());
         }
     }
 
@@ -203,7 +204,7 @@ public final class HistoryStore implements AutoCloseable {
         }
     }
 
-    /** What was measured from a time on, in so many steps. */
+    /** Returns the given number of steps, starting at {@code fromMs}. */
     Timeline read(Resolution resolution, long fromMs, long stepMs, int steps) {
         TimelineBuilder timeline = new TimelineBuilder(fromMs, stepMs, steps);
         Map<Long, List<Optional<Series>>> layouts = new HashMap<>();

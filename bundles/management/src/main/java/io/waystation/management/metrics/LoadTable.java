@@ -15,12 +15,16 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * The latest load of every topic, or of every consumer group. Each name costs a request, so a poll
- * covers a bounded slice and the next poll continues after it. One thread polls; any thread reads.
+ * covers a limited slice and the next poll continues after it. Only one thread may poll; reads are
+ * thread-safe.
  */
 public final class LoadTable {
     static final int POLLED_MAX = 100;
 
-    /** Changing the charted names writes a new history layout, so they change rarely. */
+    /**
+     * The number of polls between selections of the charted names. It is high because each new
+     * selection writes a new history layout.
+     */
     private static final int POLLS_PER_SELECTION = 30;
 
     private final int topMax;

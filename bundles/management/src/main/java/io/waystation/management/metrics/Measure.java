@@ -1,22 +1,22 @@
 package io.waystation.management.metrics;
 
-/** What is measured of a cluster, and kept for its charts. */
+/** The cluster metrics that are recorded for the console's charts. */
 public enum Measure {
-    /** Messages that a broker group stores in a second. */
+    /** Messages that a broker group stores per second. */
     MESSAGES_IN(false),
-    /** Messages that a broker group delivers in a second. */
+    /** Messages that a broker group delivers per second. */
     MESSAGES_OUT(false),
-    /** Bytes by which a broker group's log grows in a second. */
+    /** The growth of a broker group's log in bytes per second. */
     BYTES_IN(false),
-    /** Milliseconds until a send is acknowledged, on the average; 0 while there are no sends. */
+    /** The mean time until a send is acknowledged, in milliseconds; 0 while there are no sends. */
     LATENCY(true),
-    /** Messages that a consumer group has still to consume. */
+    /** Messages that a consumer group has yet to consume. */
     BACKLOG(true),
-    /** Bytes by which a replica's log ends before its master's. */
+    /** A replica's lag behind its master, in bytes. */
     LAG(true),
-    /** Percent of a node's disk in use. */
+    /** A node's disk usage in percent. */
     DISK(true),
-    /** Percent in use of the memory that a node's Java may have. */
+    /** A node's heap usage as a percentage of the maximum heap. */
     HEAP(true),
     /** Messages delivered to a consumer group per second. */
     GROUP_OUT(false),
@@ -31,7 +31,7 @@ public enum Measure {
         this.showsPeak = showsPeak;
     }
 
-    /** Whether several values are shown as the highest of them; else as their mean. */
+    /** Returns whether values are aggregated by their maximum rather than their mean. */
     boolean showsPeak() {
         return showsPeak;
     }

@@ -10,24 +10,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Takes the values of all series from what replicas say of themselves. One thread. */
+/** Derives the values of all series from the status that replicas report. Not thread-safe. */
 public final class Measurements {
 
     private static final double PERCENT = 100;
 
     private final Map<String, LogEnd> ends = new HashMap<>();
 
-    /** Where a group's log ended at a time. */
+    /** The end position of a group's log at a point in time. */
     private record LogEnd(long atMs, long position) {}
 
     /**
-     * @param atMs when they were asked
-     * @param said of the replicas of each group
+     * Returns the values of one sample.
+     *
+     * @param atMs the time at which the replicas were queried
+     * @param reports the replicas' reports, by group
      */
-    public Map<Series, Double> take(long atMs, Map<String, List<ReplicaFacts>> said) {
+    public Map<Series, Double> sample(long atMs, Map<String, List<ReplicaFacts>> reports) {
         Map<Series, Double> values = new HashMap<>();
-        said.forEach((group, replicas) -> addGroup(values, group, replicas));
-        said.forEach((group, replicas) -> addGrowth(values, group, replicas, atMs));
+        reports.forEach((group, replicas) -> addGroup(values, group, replicas));
+        reports.forEach((group, replicas) -> addGrowth(values, group, replicas, atMs));
         return values;
     }
 
@@ -58,7 +60,10 @@ public final class Measurements {
         }
     }
 
-    /** Not while it has no master, nor when the log of a new one ends earlier. */
+    /**
+     * Adds the log's growth rate. It is omitted while the group has no master, or if a new master's
+     * log is shorter.
+     */
     private void addGrowth(
             Map<Series, Double> values, String group, List<ReplicaFacts> replicas, long atMs) {
         ReplicaFacts master = GroupReader.newest(replicas);

@@ -2,7 +2,7 @@ package io.waystation.management.metrics;
 
 import java.util.concurrent.TimeUnit;
 
-/** How far back a chart goes; it has some hundred steps, as many as can be told apart. */
+/** The time span of a chart. Each has a few hundred steps, about as many as a chart can display. */
 public enum Period {
     HOUR(Resolution.FINE, TimeUnit.HOURS.toMillis(1), TimeUnit.SECONDS.toMillis(10)),
     DAY(Resolution.FINE, TimeUnit.DAYS.toMillis(1), TimeUnit.MINUTES.toMillis(2)),

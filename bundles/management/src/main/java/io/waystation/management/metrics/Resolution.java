@@ -2,22 +2,22 @@ package io.waystation.management.metrics;
 
 import java.util.concurrent.TimeUnit;
 
-/** How densely something is kept that was measured, and for how long. */
+/** The sampling interval and retention time of stored metrics. */
 public enum Resolution {
     FINE("measured_fine", TimeUnit.SECONDS.toMillis(10), TimeUnit.DAYS.toMillis(1)),
     COARSE("measured_coarse", TimeUnit.MINUTES.toMillis(5), TimeUnit.DAYS.toMillis(30));
 
     private final String table;
     private final long stepMs;
-    private final long keptMs;
+    private final long retentionMs;
 
-    Resolution(String table, long stepMs, long keptMs) {
+    Resolution(String table, long stepMs, long retentionMs) {
         this.table = table;
         this.stepMs = stepMs;
-        this.keptMs = keptMs;
+        this.retentionMs = retentionMs;
     }
 
-    /** Of the database. */
+    /** Returns the name of the database table for this resolution. */
     String table() {
         return table;
     }
@@ -26,11 +26,11 @@ public enum Resolution {
         return stepMs;
     }
 
-    long keptMs() {
-        return keptMs;
+    long retentionMs() {
+        return retentionMs;
     }
 
-    /** When the step began in which a time lies. */
+    /** Returns the start of the step that contains the given time. */
     public long stepOf(long atMs) {
         return atMs - atMs % stepMs;
     }

@@ -5,16 +5,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What is measured of one thing.
+ * Identifies a time series: one measure of one object.
  *
- * @param of a broker group, a consumer group, a node, or a replica as {@code group@node}
+ * @param of the name of a broker group, a consumer group, a topic or a node, or a replica as {@code
+ *     group@node}
  */
 public record Series(Measure measure, String of) implements Comparable<Series> {
 
     private static final Comparator<Series> ORDER =
             Comparator.comparing(Series::measure).thenComparing(Series::of);
 
-    /** Reads what {@link #toString} has written; empty when it is a measure of another version. */
+    /**
+     * Parses the format of {@link #toString}. Returns empty for a measure that only another release
+     * defines.
+     */
     static Optional<Series> parse(String text) {
         int space = text.indexOf(' ');
         return Stream.of(Measure.values())

@@ -5,19 +5,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * What was measured, in equal steps of time.
+ * Time series with values at equal intervals.
  *
- * @param fromMs when the first step begins, ms since 1970
- * @param toMs when the last step ends
- * @param stepMs how long each takes
+ * @param fromMs the start of the first step, in epoch milliseconds
+ * @param toMs the end of the last step
+ * @param stepMs the length of a step
  */
 public record Timeline(long fromMs, long toMs, long stepMs, List<Line> lines) {
 
     /**
      * One line of a chart.
      *
-     * @param of a broker group, a consumer group, a node, or a replica as {@code group@node}
-     * @param values one for each step; null where nothing was measured
+     * @param of the name of a broker group, a consumer group, a topic or a node, or a replica as
+     *     {@code group@node}
+     * @param values one value per step; null where nothing was measured
      */
     public record Line(Measure measure, String of, List<@Nullable Double> values) {}
 
@@ -25,7 +26,7 @@ public record Timeline(long fromMs, long toMs, long stepMs, List<Line> lines) {
         lines = List.copyOf(lines);
     }
 
-    /** The lines of one measure alone. */
+    /** Returns a timeline with only the lines of the given measure. */
     public Timeline of(Measure measure) {
         return new Timeline(
                 fromMs,

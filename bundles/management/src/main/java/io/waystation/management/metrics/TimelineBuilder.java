@@ -7,12 +7,15 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Makes one value of all that were measured in a step of time. One thread. */
+/**
+ * Builds a {@link Timeline} by aggregating the samples of each step into one value. Not
+ * thread-safe.
+ */
 final class TimelineBuilder {
 
     private static final double HUNDREDTHS = 100;
 
-    /** So much is there of a time in which nothing was measured at first. */
+    /** A timeline covers at least 1/{@value} of its period, even if the history is shorter. */
     private static final int SHARE_MIN = 12;
 
     private final long fromMs;
@@ -39,7 +42,9 @@ final class TimelineBuilder {
     }
 
     /**
-     * @param atMs in one of the steps
+     * Adds a sample.
+     *
+     * @param atMs the sample's time, which must lie within the timeline
      */
     void add(long atMs, Series series, double value) {
         Line line = lines.computeIfAbsent(series, unused -> new Line(steps));
@@ -53,7 +58,7 @@ final class TimelineBuilder {
                         : count == 1 ? value : Math.max(before, value);
     }
 
-    /** Begins with the first step in which something was measured. */
+    /** Builds the timeline, omitting the leading steps without samples. */
     Timeline build() {
         return new Timeline(
                 fromMs + first * stepMs,

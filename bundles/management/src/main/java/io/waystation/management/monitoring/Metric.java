@@ -46,7 +46,7 @@ public enum Metric {
         return help;
     }
 
-    /** Empty if it has none. */
+    /** Returns the name of the metric's label, or empty if it has none. */
     String label() {
         return label;
     }
@@ -55,7 +55,10 @@ public enum Metric {
         return name().endsWith("_TOTAL");
     }
 
-    /** Without a counter's suffix, which the exposition format adds. */
+    /**
+     * Returns the Prometheus family name, without the counter suffix that the exposition format
+     * adds.
+     */
     String familyName() {
         return "waystation_" + name().toLowerCase(Locale.ROOT).replaceFirst("_total$", "");
     }

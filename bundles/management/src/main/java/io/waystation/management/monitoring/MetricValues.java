@@ -29,8 +29,11 @@ public final class MetricValues {
     private final Map<Metric, Map<Labels, HistogramDataPointSnapshot>> histograms =
             new EnumMap<>(Metric.class);
 
-    /** By family name, so that a gauge and a counter of the same name cannot both be exported. */
-    private final Map<String, PluginFamily> ofPlugins = new HashMap<>();
+    /**
+     * The plugins' metrics, keyed by family name so that a gauge and a counter of the same name
+     * cannot both be exported.
+     */
+    private final Map<String, PluginFamily> pluginFamilies = new HashMap<>();
 
     private record PluginFamily(PluginMetric first, Map<Labels, Double> series) {}
 
@@ -38,7 +41,7 @@ public final class MetricValues {
     void set(String plugin, PluginMetric metric) {
         Labels.Builder labels = Labels.builder().label("plugin", plugin);
         metric.labels().forEach(labels::label);
-        ofPlugins
+        pluginFamilies
                 .computeIfAbsent(
                         PrometheusNaming.sanitizeMetricName(
                                 "waystation_plugin_" + metric.name().replaceFirst("_total$", "")),
@@ -91,7 +94,7 @@ public final class MetricValues {
         histograms.forEach(
                 (metric, series) ->
                         all.add(new HistogramSnapshot(metadata(metric), series.values())));
-        ofPlugins.forEach(
+        pluginFamilies.forEach(
                 (name, family) -> {
                     MetricMetadata metadata = new MetricMetadata(name, family.first().help());
                     boolean isCounter =

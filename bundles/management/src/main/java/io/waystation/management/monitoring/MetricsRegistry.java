@@ -20,7 +20,10 @@ public final class MetricsRegistry implements AutoCloseable {
     private final JvmGcMetrics collections = new JvmGcMetrics();
 
     /**
-     * @param latest returns values that are no longer modified; must not block
+     * Creates the registry.
+     *
+     * @param latest supplies the latest values, which must not be modified afterwards; must not
+     *     block
      */
     public MetricsRegistry(Supplier<MetricValues> latest) {
         List.of(
@@ -31,8 +34,8 @@ public final class MetricsRegistry implements AutoCloseable {
                         new ProcessorMetrics(),
                         new UptimeMetrics())
                 .forEach(binder -> binder.bindTo(registry));
-        // A collector, not meters: the series of a deleted group vanish with the next sample, and
-        // Micrometer has no meter for a histogram that is counted elsewhere.
+        // A collector is used instead of meters, so that the series of a deleted group vanish with
+        // the next sample. Micrometer also has no meter for a histogram that is counted elsewhere.
         MultiCollector sampled = () -> latest.get().snapshots();
         registry.getPrometheusRegistry().register(sampled);
     }

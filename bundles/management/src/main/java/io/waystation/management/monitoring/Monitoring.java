@@ -27,11 +27,11 @@ public final class Monitoring {
     private static final long SAMPLE_AGE_MS_MAX = 60_000;
 
     /**
-     * What the sampler found.
+     * One sample of the cluster's state.
      *
      * @param replicas the responses of each group's replicas
-     * @param backlogs messages left, by consumer group
-     * @param unmeasuredGroups consumer groups whose backlog was not requested
+     * @param backlogs the unconsumed messages, by consumer group
+     * @param unmeasuredGroups the number of consumer groups whose backlog was not requested
      */
     public record Sample(
             long timeMs,
@@ -48,7 +48,10 @@ public final class Monitoring {
     private volatile Supplier<List<DisasterRecovery.LinkState>> links = List::of;
     private volatile Sample latest = new Sample(0, List.of(), Map.of(), Map.of(), 0, List.of());
 
-    /** Created by the first scrape: a node that nobody monitors does not load Micrometer. */
+    /**
+     * The registry is created by the first scrape, so that an unmonitored node does not load
+     * Micrometer.
+     */
     private @Nullable MetricsRegistry registry;
 
     public Monitoring(
@@ -88,7 +91,8 @@ public final class Monitoring {
             return Optional.of("The disk of this node has stalled");
         }
         for (BrokerGroup group : sample.groups()) {
-            // Without a controller, a replica that does not respond is not even known by name.
+            // Without a controller, the node of an unreachable replica is unknown, so a sole group
+            // is assumed to be local.
             boolean mayBeOwn =
                     group.members().contains(node)
                             || (group.members().isEmpty() && sample.groups().size() == 1);

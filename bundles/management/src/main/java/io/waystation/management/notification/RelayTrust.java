@@ -21,7 +21,8 @@ import javax.net.ssl.X509TrustManager;
 /**
  * Trust in a mail relay whose certificate no public authority has signed. Thread-safe.
  *
- * @param checksHostName false for a pinned certificate, which identifies the relay by itself
+ * @param checksHostName whether the host name is verified; false for a pinned certificate, which
+ *     already identifies the relay
  */
 public record RelayTrust(SSLSocketFactory sockets, boolean checksHostName) {
     /**
@@ -63,7 +64,10 @@ public record RelayTrust(SSLSocketFactory sockets, boolean checksHostName) {
     }
 
     private record Pin(String sha256) implements X509TrustManager {
-        /** Also accepts the whole line that {@code openssl x509 -fingerprint -sha256} prints. */
+        /**
+         * Parses a fingerprint. It also accepts the entire line that {@code openssl x509
+         * -fingerprint -sha256} prints.
+         */
         static Pin of(String text) {
             String digits = text.replaceAll("(?i)^sha-?256( fingerprint)?|[=:\\s]", "");
             if (!digits.matches("\\p{XDigit}{64}")) {

@@ -24,7 +24,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** The request that a webhook service expects, and how it reports an error. Thread-safe. */
 public enum WebHookFormat {
-    /** All fields of the alarm, for programs. */
+    /** Posts all fields of the alarm as JSON, for processing by programs. */
     GENERIC,
     DINGTALK,
     FEISHU,
@@ -33,10 +33,10 @@ public enum WebHookFormat {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** WeCom, the strictest, accepts 2048 bytes. */
+    /** Maximum length of a message text. WeCom, the strictest service, accepts 2048 bytes. */
     private static final int TEXT_BYTES_MAX = 2_000;
 
-    /** What to post, as JSON, and where. */
+    /** A webhook request: the target URL and the body to post as JSON. */
     public record Request(URI uri, Map<String, ?> body) {}
 
     /**
@@ -67,8 +67,8 @@ public enum WebHookFormat {
     /**
      * Builds the request for an alarm.
      *
-     * @param secret signs requests to DingTalk and Feishu; empty for none
-     * @param fields of the alarm; chat services get only {@code text}
+     * @param secret the key that signs requests to DingTalk and Feishu; empty for none
+     * @param fields the alarm's fields; chat services receive only {@code text}
      */
     public Request request(URI uri, String secret, Map<String, ?> fields, Instant now) {
         String text = abbreviate(String.valueOf(fields.get("text")));
@@ -120,7 +120,7 @@ public enum WebHookFormat {
         return rest.hasRemaining() ? text.substring(0, rest.position()) + "…" : text;
     }
 
-    /** These services have markup for mentions, but no escape for it. */
+    /** Neutralizes mention markup, for which the chat services have no escape syntax. */
     private static String withoutMentions(String text) {
         return text.replaceAll("<(?=@|at\\b)", "[");
     }

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** As much of a panel's parts as is shown, in whole rows. One thread. */
+/**
+ * A copy of a plugin panel's content, truncated at a row boundary to the display limits. Not
+ * thread-safe.
+ */
 final class PanelSnapshot {
 
     private final List<Part> parts = new ArrayList<>();
@@ -19,7 +22,7 @@ final class PanelSnapshot {
 
     private PanelSnapshot() {}
 
-    /** Asks the panel. */
+    /** Reads the panel's title and parts from the plugin. */
     static PluginPanel of(String plugin, ConsolePanel panel) throws Exception {
         String title = Objects.requireNonNull(panel.title(), "title");
         PanelSnapshot copy = new PanelSnapshot();
@@ -47,10 +50,13 @@ final class PanelSnapshot {
         }
     }
 
-    /** After the first row that does not fit none does. */
+    /**
+     * Charges a row to the limits and returns whether it fits. Once one row does not fit, no later
+     * row does.
+     */
     private boolean fits(List<String> row) {
         rowsLeft--;
-        // An empty cell is not free: a row may have any number of them.
+        // An empty cell counts as one character, because a row may have any number of them.
         row.forEach(text -> charactersLeft -= Math.max(1, text.length()));
         return !isFull();
     }

@@ -1,12 +1,12 @@
 package io.waystation.management.plugin;
 
 /**
- * A bundle that somebody has dropped in.
+ * An installed plugin bundle.
  *
- * @param id the container's number of it
- * @param state {@code ACTIVE}, {@code RESOLVED} and so on, as OSGi says it
- * @param sha256 of its file, hexadecimal; empty when the file cannot be read
- * @param isRemovable false for what comes with the installation
+ * @param id the OSGi bundle id
+ * @param state the OSGi bundle state, such as {@code ACTIVE} or {@code RESOLVED}
+ * @param sha256 the hash of the bundle's file in hexadecimal; empty if the file cannot be read
+ * @param isRemovable false for plugins that ship with the installation
  */
 public record Plugin(
         long id,

@@ -20,7 +20,7 @@ public final class PluginActions {
     public static final Action RUN_PLUGIN_ACTION =
             Action.of("RUN_PLUGIN_ACTION", Role.OPERATOR).previewedBy(Role.OPERATOR);
 
-    /** The plugin's description of what it did or would do. */
+    /** The plugin's description of an action's result or preview. */
     public record Outcome(String result) {}
 
     private final ActionContext context;

@@ -44,7 +44,7 @@ public final class PluginExtensions {
             new NodeCall<>("plugin.alarms", String.class, Alarms.class, Duration.ofSeconds(5))
                     .readOnly();
 
-    /** What one monitor of a plugin has returned. */
+    /** The alarms and metrics that one monitor of a plugin has returned. */
     public record Report(String plugin, List<PluginAlarm> alarms, List<PluginMetric> metrics) {}
 
     record Alarms(List<ReplicaAlarm> list) {}

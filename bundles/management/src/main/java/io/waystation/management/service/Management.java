@@ -179,7 +179,7 @@ public final class Management {
                         settingsBackup,
                         data,
                         clock);
-        RestoreOrder.lookBack(data, backups::restored);
+        RestoreOrder.consumeResult(data, backups::restored);
         history = HistoryStore.open(data.resolve("management"));
         alarmSources =
                 Stream.of(
@@ -268,7 +268,7 @@ public final class Management {
         shared.follow(
                 () -> {
                     endSetUp();
-                    Certificates.note(shared.keyValues(), transport.tls().admin().status());
+                    Certificates.recordExpiry(shared.keyValues(), transport.tls().admin().status());
                 });
     }
 

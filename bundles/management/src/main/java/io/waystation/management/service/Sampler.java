@@ -118,14 +118,14 @@ final class Sampler implements AutoCloseable {
     private void look(long nowMs) {
         Map<String, List<ReplicaFacts>> said;
         try {
-            said = reader.ask();
+            said = reader.queryReplicas();
         } catch (WaystationException e) {
             tell(nowMs, Map.of(new Cause(Kind.NO_NAME_SERVER, ""), 0L));
             groups = List.of();
             publish(nowMs, Map.of());
             return;
         }
-        Map<Series, Double> values = measurements.take(nowMs, said);
+        Map<Series, Double> values = measurements.sample(nowMs, said);
         Map<Series, Double> charted = new HashMap<>(values);
         traffic.addCharted(charted);
         values.putAll(traffic.backlogs());
@@ -147,9 +147,9 @@ final class Sampler implements AutoCloseable {
     }
 
     private void tell(long nowMs, Map<Cause, Long> found) {
-        board.look(nowMs, found);
+        board.update(nowMs, found);
         List<Alarm> alarms = board.list();
-        notifiers.forEach(notifier -> notifier.look(alarms));
+        notifiers.forEach(notifier -> notifier.update(alarms));
     }
 
     private Map<Cause, Long> find(
@@ -159,11 +159,11 @@ final class Sampler implements AutoCloseable {
             groups = reader.groups(said);
             masters.look(nowMs, groups);
         } catch (ManagementException e) {
-            groups = GroupReader.alone(said);
+            groups = GroupReader.standalone(said);
             found.put(new Cause(Kind.NO_CONTROLLER, ""), 0L);
         }
         found.putAll(AlarmRules.in(settings.now()).find(groups, values));
-        found.putAll(AlarmRules.findSilentWithoutReplicas(groups, disconnectedNodes.get()));
+        found.putAll(AlarmRules.findUnreachableWithoutReplicas(groups, disconnectedNodes.get()));
         found.putAll(LastBackups.find(settings.now(), groups, nowMs));
         found.putAll(Certificates.find(settings.now(), nowMs));
         return found;

@@ -62,7 +62,7 @@ public final class NodeSetup {
 
     /** Whether it can still be made part of a cluster. */
     public boolean isAlone() {
-        return self.isAlone();
+        return self.isStandalone();
     }
 
     /** What it is now. */

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Client users in what the consoles share, with its bounds. */
+/** Tests changes to client users against the shared key-value store and its size limits. */
 final class ClientUserChangesTest {
     private static final String SECRET = "secret-of-the-shop";
     private static final ClientUser SHOP =
@@ -45,9 +45,9 @@ final class ClientUserChangesTest {
     }
 
     @Test
-    void whatIsWrittenIsWhatBrokersGoBy() {
+    void storedUsersBecomeAccessRules() {
         write(ClientUserChanges.add(values(), SHOP, SECRET));
-        assertEquals(List.of(SHOP), StoredClientUsers.shown(values()));
+        assertEquals(List.of(SHOP), StoredClientUsers.visibleUsers(values()));
         assertFalse(StoredClientUsers.rules(values()).isOn());
 
         write(ClientUserChanges.control(values(), true));
@@ -61,44 +61,45 @@ final class ClientUserChangesTest {
     }
 
     @Test
-    void whoChangesWhatIsNoLongerThereIsTold() {
+    void rejectsStaleChangesAndUnknownUsers() {
         write(ClientUserChanges.add(values(), SHOP, SECRET));
-        refuses(Reason.CONFLICT, () -> ClientUserChanges.add(values(), SHOP, SECRET));
+        assertRejected(Reason.CONFLICT, () -> ClientUserChanges.add(values(), SHOP, SECRET));
         ClientUser wanted = new ClientUser("shop", true, Map.of(), Map.of());
         write(ClientUserChanges.change(values(), SHOP, wanted));
-        refuses(Reason.CONFLICT, () -> ClientUserChanges.change(values(), SHOP, SHOP));
+        assertRejected(Reason.CONFLICT, () -> ClientUserChanges.change(values(), SHOP, SHOP));
         assertEquals(
                 SECRET,
                 StoredClientUsers.find(values(), "shop").orElseThrow().secretKey(),
                 "stays");
-        refuses(Reason.NOT_FOUND, () -> ClientUserChanges.remove(values(), "other"));
-        refuses(Reason.NOT_FOUND, () -> ClientUserChanges.remove(values(), StoredClientUsers.NODE));
+        assertRejected(Reason.NOT_FOUND, () -> ClientUserChanges.remove(values(), "other"));
+        assertRejected(
+                Reason.NOT_FOUND, () -> ClientUserChanges.remove(values(), StoredClientUsers.NODE));
     }
 
     @Test
-    void nobodyLocksEverybodyOut() {
-        refuses(Reason.INVALID, () -> ClientUserChanges.control(values(), true));
+    void accessControlRequiresAtLeastOneUser() {
+        assertRejected(Reason.INVALID, () -> ClientUserChanges.control(values(), true));
         write(ClientUserChanges.add(values(), SHOP, SECRET));
         write(ClientUserChanges.control(values(), true));
-        refuses(Reason.INVALID, () -> ClientUserChanges.remove(values(), "shop"));
+        assertRejected(Reason.INVALID, () -> ClientUserChanges.remove(values(), "shop"));
         write(ClientUserChanges.control(values(), false));
         write(ClientUserChanges.remove(values(), "shop"));
-        assertEquals(List.of(), StoredClientUsers.shown(values()));
+        assertEquals(List.of(), StoredClientUsers.visibleUsers(values()));
     }
 
     @Test
-    void manyPermissionsGoIntoSeveralValues() {
+    void splitsLongPermissionListsAcrossValues() {
         Map<String, String> topics = new TreeMap<>();
         for (int i = 0; i < 200; i++) {
             topics.put("a-topic-with-a-rather-long-name-" + i, "SUB");
         }
         ClientUser many = new ClientUser("shop", false, topics, Map.of());
         write(ClientUserChanges.add(values(), many, SECRET));
-        assertEquals(List.of(many), StoredClientUsers.shown(values()));
+        assertEquals(List.of(many), StoredClientUsers.visibleUsers(values()));
         int before = values().size();
         write(ClientUserChanges.change(values(), many, SHOP));
-        assertEquals(List.of(SHOP), StoredClientUsers.shown(values()));
-        assertNotEquals(before, values().size(), "the others are taken away");
+        assertEquals(List.of(SHOP), StoredClientUsers.visibleUsers(values()));
+        assertNotEquals(before, values().size(), "the extra parts are deleted");
         for (int i = 200; i < 400; i++) {
             topics.put("a-topic-with-a-rather-long-name-" + i, "SUB");
         }
@@ -110,14 +111,14 @@ final class ClientUserChangesTest {
     }
 
     @Test
-    void refusesWhatCannotBe() {
-        refuses(Reason.INVALID, () -> add("(node)", Map.of(), SECRET));
-        refuses(Reason.INVALID, () -> add("shop#1", Map.of(), SECRET));
-        refuses(Reason.INVALID, () -> add("shop", Map.of("a b", "SUB"), SECRET));
-        refuses(Reason.INVALID, () -> add("shop", Map.of("a*b", "SUB"), SECRET));
-        refuses(Reason.INVALID, () -> add("shop", Map.of("", "SUB"), SECRET));
-        refuses(Reason.INVALID, () -> add("shop", Map.of("orders", "all"), SECRET));
-        refuses(Reason.INVALID, () -> add("shop", Map.of(), "with a blank"));
+    void rejectsInvalidUsers() {
+        assertRejected(Reason.INVALID, () -> add("(node)", Map.of(), SECRET));
+        assertRejected(Reason.INVALID, () -> add("shop#1", Map.of(), SECRET));
+        assertRejected(Reason.INVALID, () -> add("shop", Map.of("a b", "SUB"), SECRET));
+        assertRejected(Reason.INVALID, () -> add("shop", Map.of("a*b", "SUB"), SECRET));
+        assertRejected(Reason.INVALID, () -> add("shop", Map.of("", "SUB"), SECRET));
+        assertRejected(Reason.INVALID, () -> add("shop", Map.of("orders", "all"), SECRET));
+        assertRejected(Reason.INVALID, () -> add("shop", Map.of(), "with a blank"));
     }
 
     private void add(String accessKey, Map<String, String> topics, String secretKey) {
@@ -125,7 +126,7 @@ final class ClientUserChangesTest {
                 values(), new ClientUser(accessKey, false, topics, Map.of()), secretKey);
     }
 
-    private static void refuses(Reason reason, Executable call) {
+    private static void assertRejected(Reason reason, Executable call) {
         assertEquals(reason, assertThrows(ManagementException.class, call).reason());
     }
 }

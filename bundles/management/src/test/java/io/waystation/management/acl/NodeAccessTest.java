@@ -23,13 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a node knows of access control: from its first moment on, and whoever leads. */
+/** Tests that a node enforces access control from startup, with or without a controller leader. */
 final class NodeAccessTest {
     private static final ClientUser SHOP = new ClientUser("shop", false, Map.of(), Map.of());
 
     private Path data = Path.of("");
     private KeyValues shared = KeyValues.EMPTY;
-    private boolean isLed = true;
+    private boolean hasLeader = true;
 
     @BeforeEach
     void createHome(@TempDir Path home) throws IOException {
@@ -42,7 +42,7 @@ final class NodeAccessTest {
     }
 
     private KeyValues read() {
-        if (!isLed) {
+        if (!hasLeader) {
             throw new ManagementException(Reason.FAILED, "No voter leads");
         }
         return shared;
@@ -57,14 +57,14 @@ final class NodeAccessTest {
     }
 
     @Test
-    void goesOnByItsCopyWhileNobodyLeads() throws IOException {
+    void usesCachedRulesWithoutControllerLeader() throws IOException {
         NodeAccess node = node();
         assertSame(AccessRules.NONE, node.rules());
         switchOn();
         node.refresh();
         assertTrue(node.rules().isOn());
 
-        isLed = false;
+        hasLeader = false;
         NodeAccess restarted = node();
         assertTrue(restarted.rules().isOn());
         assertEquals(node.rules().users().keySet(), restarted.rules().users().keySet());
@@ -81,9 +81,9 @@ final class NodeAccessTest {
         }
     }
 
-    /** A cluster that begins gets it from a node that was alone. */
+    /** A new cluster starts empty and imports its users from a formerly standalone node. */
     @Test
-    void keepsWhatItHasUntilTheClusterKnowsAnything() {
+    void keepsCachedRulesWhileClusterStoreIsEmpty() {
         switchOn();
         node().refresh();
         shared = KeyValues.EMPTY;
@@ -93,7 +93,7 @@ final class NodeAccessTest {
     }
 
     @Test
-    void letsNobodyInByADamagedCopy() throws IOException {
+    void rejectsAllClientsIfCacheIsDamaged() throws IOException {
         Files.writeString(data.resolve("client-access"), "damaged\n");
         NodeAccess node = node();
         assertTrue(node.rules().isOn());

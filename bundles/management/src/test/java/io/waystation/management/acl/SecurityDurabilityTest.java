@@ -37,7 +37,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Users, tokens and the access-control switch of a node after power failures and lost files. */
+/** Tests that users, tokens and the access control switch survive power failures and lost files. */
 final class SecurityDurabilityTest {
     private static final String TOKEN = "token.1234";
     private static final String DATABASE = "data/management/management.mv.db";
@@ -65,13 +65,13 @@ final class SecurityDurabilityTest {
             access.refresh();
         }
 
-        void tighten() {
+        void restrictAccess() {
             change(seen -> ClientUserChanges.control(seen, true));
             change(seen -> ClientUserChanges.remove(seen, "former"));
             change(_ -> Map.of(TOKEN, ""));
         }
 
-        void assertTight() {
+        void assertRestricted() {
             assertTrue(access.rules().isOn(), "access control is on");
             assertEquals(Set.of("shop", StoredClientUsers.NODE), access.rules().users().keySet());
             assertTrue(StoredClientUsers.isOn(store.now().values()));
@@ -110,16 +110,16 @@ final class SecurityDurabilityTest {
     void changesSurviveAPowerFailure() throws IOException {
         Path image;
         try (Node node = new Node(home)) {
-            image = imageAfterPowerFailure(node::tighten);
+            image = imageAfterPowerFailure(node::restrictAccess);
         }
 
         try (Node node = new Node(image)) {
-            node.assertTight();
+            node.assertRestricted();
         }
         // The previous release reads only H2.
         Files.delete(image.resolve(KEY_VALUES));
         try (Node node = new Node(image)) {
-            node.assertTight();
+            node.assertRestricted();
         }
     }
 
@@ -164,7 +164,7 @@ final class SecurityDurabilityTest {
         COPY + ",flip"
     })
     void oneLostFileLosesNothing(String file, String damage) throws IOException {
-        KeyValues before = tighten();
+        KeyValues before = restrictAccess();
 
         damage(home.resolve(file), damage);
 
@@ -173,9 +173,9 @@ final class SecurityDurabilityTest {
         assertEquals(file.equals(COPY), early.lockout().isPresent());
         early.close();
         try (Node node = new Node(home)) {
-            node.assertTight();
+            node.assertRestricted();
             assertEquals(before.values(), node.store.now().values());
-            // Earlier releases wrote no key-values, so its absence is not damage.
+            // Earlier releases wrote no key-values file, so its absence is not damage.
             boolean isReported =
                     file.equals(DATABASE) || (file.equals(KEY_VALUES) && !damage.equals("delete"));
             assertEquals(
@@ -186,12 +186,12 @@ final class SecurityDurabilityTest {
 
     @Test
     void losingBothCopiesOfTheAccountsRaisesAlarmsAndKeepsAccessControlOn() throws IOException {
-        KeyValues unused = tighten();
+        KeyValues unused = restrictAccess();
         damage(home.resolve(DATABASE), "zero");
         damage(home.resolve(KEY_VALUES), "zero");
 
         try (Node node = new Node(home)) {
-            node.assertTight();
+            node.assertRestricted();
             assertFalse(node.store.now().values().containsKey("account.ada"));
             assertEquals(
                     List.of("FILE_DAMAGED", "FILE_DAMAGED"),
@@ -201,18 +201,18 @@ final class SecurityDurabilityTest {
 
     @Test
     void aNewAdministratorDoesNotTurnAccessControlOff() throws IOException {
-        KeyValues unused = tighten();
+        KeyValues unused = restrictAccess();
         deleteTree(home.resolve("data/management"));
 
         try (Node node = new Node(home)) {
             node.change(_ -> Map.of("account.new", "hash"));
-            node.assertTight();
+            node.assertRestricted();
         }
     }
 
     @Test
     void anEmptiedDataDirectoryRefusesClientsUntilAnOperatorDecides() throws IOException {
-        KeyValues unused = tighten();
+        KeyValues unused = restrictAccess();
         deleteTree(home.resolve("data"));
         Files.createDirectory(home.resolve("data"));
 
@@ -244,7 +244,7 @@ final class SecurityDurabilityTest {
 
     @Test
     void acceptsWhatThePreviousReleaseChangedAfterADowngrade() throws IOException, SQLException {
-        KeyValues unused = tighten();
+        KeyValues unused = restrictAccess();
         try (H2Database database = open(home)) {
             assertTrue(database.update("delete from key_value where name = 'access-control'"));
             assertTrue(database.update("update key_value_revision set revision = revision + 1"));
@@ -261,9 +261,9 @@ final class SecurityDurabilityTest {
         }
     }
 
-    private KeyValues tighten() {
+    private KeyValues restrictAccess() {
         try (Node node = new Node(home)) {
-            node.tighten();
+            node.restrictAccess();
             return node.store.now();
         }
     }

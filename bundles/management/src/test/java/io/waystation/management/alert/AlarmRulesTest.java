@@ -39,8 +39,8 @@ final class AlarmRulesTest {
     }
 
     @Test
-    void findsWhatIsWrongWithReplicas() {
-        BrokerGroup well =
+    void findsUnreachableLaggingAndMasterlessReplicas() {
+        BrokerGroup healthy =
                 group(
                         "g1",
                         replica("n1", State.MASTER, true, 0),
@@ -62,10 +62,11 @@ final class AlarmRulesTest {
                         new Cause(Kind.NODE_SILENT, "n3"), 0L,
                         new Cause(Kind.REPLICA_BEHIND, "g2@n1"), 70L,
                         new Cause(Kind.NO_MASTER, "g3"), 0L),
-                RULES.find(List.of(well, behind, masterless), Map.of()));
+                RULES.find(List.of(healthy, behind, masterless), Map.of()));
         assertEquals(
                 Map.of(new Cause(Kind.NODE_SILENT, "witness"), 0L),
-                AlarmRules.findSilentWithoutReplicas(List.of(well), List.of("n1", "witness")));
+                AlarmRules.findUnreachableWithoutReplicas(
+                        List.of(healthy), List.of("n1", "witness")));
     }
 
     @Test
@@ -85,7 +86,7 @@ final class AlarmRulesTest {
     }
 
     @Test
-    void aCertificateIsAnAlarmAMonthAndAWeekBeforeItEnds() {
+    void raisesAlarmsAMonthAndAWeekBeforeCertificateExpiry() {
         long endMs = TimeUnit.DAYS.toMillis(1_000);
         KeyValues shared = new KeyValues(1, Map.of("certificate.n1", "" + endMs), List.of());
         Cause ends = new Cause(Kind.CERTIFICATE_ENDS, "n1");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import java.net.URI;
 import java.util.Map;
 
-/** Mail that a real server takes. */
+/** Tests mail delivery against an embedded SMTP server. */
 final class MailServerTest {
     private final GreenMail server =
             new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
@@ -40,8 +40,8 @@ final class MailServerTest {
     }
 
     @Test
-    void mailsWhatAlarmsSay() throws Exception {
-        as("").tell(Map.of("text", "Disk of n1 is 95 % full – 磁盘"));
+    void mailsAlarmTextToAllRecipients() throws Exception {
+        as("").send(Map.of("text", "Disk of n1 is 95 % full – 磁盘"));
         assertTrue(server.waitForIncomingEmail(2));
         MimeMessage mail = server.getReceivedMessages()[0];
         assertEquals("Disk of n1 is 95 % full – 磁盘", mail.getSubject());
@@ -53,7 +53,7 @@ final class MailServerTest {
     @Test
     void sendsNoPasswordWithoutEncryption() {
         ManagementException refused =
-                assertThrows(ManagementException.class, () -> as("ops").tell(Map.of("text", "x")));
+                assertThrows(ManagementException.class, () -> as("ops").send(Map.of("text", "x")));
         assertEquals(Reason.FAILED, refused.reason());
         assertTrue(String.valueOf(refused.getMessage()).contains("STARTTLS"), refused::getMessage);
         assertEquals(0, server.getReceivedMessages().length);

@@ -27,7 +27,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** A relay with a self-signed certificate for 127.0.0.1. */
+/** Tests certificate trust against a mail relay with a self-signed certificate for 127.0.0.1. */
 class MailTrustTest {
     private static final GreenMail RELAY =
             new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTPS));
@@ -108,6 +108,6 @@ class MailTrustTest {
                         "",
                         "ops@example.org",
                         trust)
-                .tell(Map.of("text", "test"));
+                .send(Map.of("text", "test"));
     }
 }

@@ -30,31 +30,31 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Alarms, and a web server that is told of them. */
+/** Tests alarm notifications against a local webhook server. */
 final class NotifierTest {
     private static final Map<Cause, Long> FULL = Map.of(new Cause(Kind.DISK, "n1"), 95L);
-    private static final int LOOKS_MAX = 1_200;
+    private static final int CHECKS_MAX = 1_200;
 
-    private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
     private final AlarmBoard board = new AlarmBoard();
-    private final Semaphore asked = new Semaphore(0);
-    private int looks;
+    private final Semaphore senderChecks = new Semaphore(0);
+    private int checks;
     private HttpServer server;
     private Notifier notifier;
     private volatile int status = 200;
-    private volatile boolean isTeller = true;
+    private volatile boolean isSender = true;
 
     @BeforeEach
     void open() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::respond);
         server.start();
         URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/a");
         notifier =
                 new Notifier(
                         "n7",
                         () -> Optional.of(new WebHook(address, WebHookFormat.GENERIC, "")),
-                        this::isTeller);
+                        this::isSender);
     }
 
     @AfterEach
@@ -62,68 +62,69 @@ final class NotifierTest {
         server.stop(0);
     }
 
-    private boolean isTeller() {
-        boolean answer = isTeller;
-        asked.release();
+    private boolean isSender() {
+        boolean answer = isSender;
+        senderChecks.release();
         return answer;
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, -1);
         exchange.close();
-        told.add(status + " " + body);
+        received.add(status + " " + body);
     }
 
-    /** Looks again and again, as the node does, until the server has heard something. */
-    private String tellOf(Map<Cause, Long> found) throws InterruptedException {
-        for (int i = 0; i < LOOKS_MAX; i++) {
-            board.look(++looks, found);
-            notifier.look(board.list());
-            String heard = told.poll(100, TimeUnit.MILLISECONDS);
-            if (heard != null) {
-                return heard;
+    /** Repeats the alarm check, as the node does, until the server receives a notification. */
+    private String awaitNotification(Map<Cause, Long> found) throws InterruptedException {
+        for (int i = 0; i < CHECKS_MAX; i++) {
+            board.update(++checks, found);
+            notifier.update(board.list());
+            String notification = received.poll(100, TimeUnit.MILLISECONDS);
+            if (notification != null) {
+                return notification;
             }
         }
-        throw new AssertionError("the server hears nothing");
+        throw new AssertionError("the server received no notification");
     }
 
     @Test
-    void tellsOfAnAlarmUntilThatIsTakenAndWhenItIsOver() throws Exception {
+    void retriesNotificationUntilAcceptedAndReportsClearing() throws Exception {
         status = 503;
-        assertTrue(tellOf(FULL).contains("\"event\":\"begun\""));
+        assertTrue(awaitNotification(FULL).contains("\"event\":\"begun\""));
         status = 200;
-        String taken = tellOf(FULL);
-        while (taken.startsWith("503")) {
-            taken = tellOf(FULL);
+        String accepted = awaitNotification(FULL);
+        while (accepted.startsWith("503")) {
+            accepted = awaitNotification(FULL);
         }
-        assertTrue(taken.contains("begun: the disk of node n1 is 95 % full"), taken);
-        String next = tellOf(Map.of());
+        assertTrue(accepted.contains("begun: the disk of node n1 is 95 % full"), accepted);
+        String next = awaitNotification(Map.of());
         assertTrue(next.contains("\"event\":\"over\"") && next.contains("\"of\":\"n1\""), next);
     }
 
-    /** Another node tells; when that is gone, this one goes on with what is new. */
+    /** This node takes over from another sender and reports only alarms that are new since then. */
     @Test
-    void leavesItToAnotherNodeUntilThatIsGone() throws Exception {
-        isTeller = false;
-        board.look(++looks, FULL);
-        board.look(++looks, FULL);
-        notifier.look(board.list());
-        assertTrue(asked.tryAcquire(60, TimeUnit.SECONDS));
-        isTeller = true;
+    void reportsOnlyNewAlarmsAfterBecomingSender() throws Exception {
+        isSender = false;
+        board.update(++checks, FULL);
+        board.update(++checks, FULL);
+        notifier.update(board.list());
+        assertTrue(senderChecks.tryAcquire(60, TimeUnit.SECONDS));
+        isSender = true;
         String next =
-                tellOf(Map.of(new Cause(Kind.DISK, "n1"), 96L, new Cause(Kind.DISK, "n2"), 97L));
+                awaitNotification(
+                        Map.of(new Cause(Kind.DISK, "n1"), 96L, new Cause(Kind.DISK, "n2"), 97L));
         assertTrue(next.contains("begun: the disk of node n2"), next);
     }
 
     @Test
-    void whatIsSeenOnceIsNoAlarm() {
-        board.look(1, FULL);
+    void requiresTwoConsecutiveChecksToRaiseAlarm() {
+        board.update(1, FULL);
         assertEquals(List.of(), board.list());
-        board.look(2, Map.of());
-        board.look(3, FULL);
+        board.update(2, Map.of());
+        board.update(3, FULL);
         assertEquals(List.of(), board.list());
-        board.look(4, FULL);
+        board.update(4, FULL);
         assertEquals(List.of(new Alarm(Kind.DISK, "n1", 95, 3)), board.list());
     }
 
@@ -143,9 +144,9 @@ final class NotifierTest {
                                 "PLUGIN_FAULT a.b",
                                 "The link is  down")),
                 board.list());
-        assertTrue(tellOf(Map.of()).contains("begun: replica g1@n2: The link is  down"));
+        assertTrue(awaitNotification(Map.of()).contains("begun: replica g1@n2: The link is  down"));
 
         board.collect(7, Map.of());
-        assertTrue(tellOf(Map.of()).contains("over: replica g1@n2"));
+        assertTrue(awaitNotification(Map.of()).contains("over: replica g1@n2"));
     }
 }

@@ -114,6 +114,6 @@ class WebHookTest {
                         exchange.getResponseBody().write(response.getBytes(StandardCharsets.UTF_8));
                     }
                 });
-        new WebHook(uri, format, "").tell(ALARM);
+        new WebHook(uri, format, "").send(ALARM);
     }
 }

@@ -23,7 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Binding and paging. The JSON is written with single quotes. */
+/** Tests request binding and paging. JSON in this class is written with single quotes. */
 final class RouteTest {
     record Move(long to) {}
 
@@ -84,13 +84,13 @@ final class RouteTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"'two'", "2.5", "'1.000'", "''", "true", "[2]", "4294967298", "1e999999999"})
-    void rejectsWhatIsNotAnInteger(String value) {
+    void rejectsNonIntegerValues(String value) {
         assertRejected("queues", "/released", "{'queues':" + value + "}");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"[]", "'text'", "{} {}", "{'a':1,'a':2}", "a=1", "{'a':1e99999999999}"})
-    void rejectsWhatIsNotOneObject(String json) {
+    void rejectsBodyThatIsNotOneJsonObject(String json) {
         assertRejected("The request", "/released", json);
     }
 

@@ -23,12 +23,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** The audit logs of two nodes, over a real connection. */
+/** Tests the replication of audit logs between two nodes over a real connection. */
 final class AuditExchangeTest {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int RECORDS = 250;
 
-    /** A node's part in it. */
+    /** One node's transport, audit store and exchange. */
     private static final class Peer implements AutoCloseable {
         private final ExecutorService executor = Executors.newSingleThreadExecutor();
         private final TcpTransport transport;
@@ -37,17 +37,19 @@ final class AuditExchangeTest {
         private final AuditExchange exchange;
 
         /**
-         * @param greater port of the node with the greater name, which this one calls
+         * Starts a node.
+         *
+         * @param n2Port the port of node n2, to which n1 connects
          */
-        Peer(Path folder, String name, int greater) {
-            String[] nodes = {"n1@127.0.0.1:1", "n2@127.0.0.1:" + greater};
+        Peer(Path directory, String name, int n2Port) {
+            String[] nodes = {"n1@127.0.0.1:1", "n2@127.0.0.1:" + n2Port};
             transport =
                     TcpTransport.start(
                             new NodeId(name),
                             nodes,
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                             "known to both");
-            database = ConsoleSynchronizer.openDatabase(folder.resolve(name));
+            database = ConsoleSynchronizer.openDatabase(directory.resolve(name));
             store = new AuditStore(database, name, 1_000);
             exchange = new AuditExchange(transport, store, executor);
         }
@@ -68,9 +70,9 @@ final class AuditExchangeTest {
     }
 
     @Test
-    void eachNodeHasTheOthersLogAndNoticesWhenThatIsChanged(@TempDir Path folder) throws Exception {
-        try (Peer second = new Peer(folder, "n2", 1);
-                Peer first = new Peer(folder, "n1", second.transport.port())) {
+    void replicatesLogsAndRejectsForgedRecords(@TempDir Path directory) throws Exception {
+        try (Peer second = new Peer(directory, "n2", 1);
+                Peer first = new Peer(directory, "n1", second.transport.port())) {
             first.append(RECORDS);
             second.append(1);
             await(() -> last(second, first) == RECORDS && last(first, second) == 1, first, second);
@@ -83,17 +85,19 @@ final class AuditExchangeTest {
                             first.store.own(),
                             RECORDS);
             first.append(1);
-            // What the one was offered first has been refused when the other has the third.
+            // Once n1 has copied n2's third record, n2 has processed and rejected n1's forged
+            // record.
             for (int number = 2; number <= 3; number++) {
                 int awaited = number;
                 second.append(1);
                 await(() -> last(first, second) == awaited, first, second);
             }
-            assertEquals(RECORDS, last(second, first), "what does not follow is not taken");
+            assertEquals(
+                    RECORDS, last(second, first), "a record that breaks the chain is rejected");
         }
     }
 
-    /** Up to which number the one has the log of the other. */
+    /** Returns the number of the last record of {@code of}'s log that {@code at} has copied. */
     private static long last(Peer at, Peer of) {
         return at.store.last(of.store.own()).map(AuditRecord::number).orElse(0L);
     }
@@ -101,7 +105,7 @@ final class AuditExchangeTest {
     private static void await(BooleanSupplier condition, Peer... peers) {
         long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - startNs < PATIENCE_NS, "the logs are not exchanged");
+            assertTrue(System.nanoTime() - startNs < TIMEOUT_NS, "the logs are not exchanged");
             Stream.of(peers).forEach(peer -> peer.exchange.offer());
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }

@@ -3,7 +3,7 @@ package io.waystation.management.audit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.management.audit.AuditStore.Place;
+import io.waystation.management.audit.AuditStore.Cursor;
 import io.waystation.management.service.ConsoleSynchronizer;
 import io.waystation.management.state.H2Database;
 
@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 final class AuditLogTest {
     private static final int RECORDS = 20;
 
-    @TempDir Path folder = Path.of("");
+    @TempDir Path directory = Path.of("");
     private H2Database database;
     private AuditStore store;
 
@@ -33,7 +33,7 @@ final class AuditLogTest {
     }
 
     private void open(int recordsMax) {
-        database = ConsoleSynchronizer.openDatabase(folder.resolve("new"));
+        database = ConsoleSynchronizer.openDatabase(directory.resolve("new"));
         store = new AuditStore(database, "n1", recordsMax);
     }
 
@@ -56,9 +56,9 @@ final class AuditLogTest {
     }
 
     @Test
-    void chainsWhatManyWriteAtOnce() {
+    void chainsConcurrentAppends() {
         IntStream.range(0, RECORDS).parallel().forEach(this::append);
-        assertEquals(RECORDS, store.find(List.of(), Place.NEWEST, 0, 1_000).size());
+        assertEquals(RECORDS, store.find(List.of(), Cursor.NEWEST, 0, 1_000).size());
         assertEquals(0, firstBroken());
     }
 
@@ -67,12 +67,12 @@ final class AuditLogTest {
         IntStream.range(0, RECORDS).forEach(this::append);
         assertEquals(
                 List.of(8L),
-                store.find(List.of("ADA", "topic-7"), Place.NEWEST, 0, 10).stream()
+                store.find(List.of("ADA", "topic-7"), Cursor.NEWEST, 0, 10).stream()
                         .map(AuditRecord::number)
                         .toList());
         assertEquals(
                 List.of(4L, 3L),
-                store.find(List.of(), Place.upTo(4), 1, 2).stream()
+                store.find(List.of(), Cursor.upTo(4), 1, 2).stream()
                         .map(AuditRecord::number)
                         .toList());
     }
@@ -89,13 +89,13 @@ final class AuditLogTest {
     }
 
     private List<Long> numbers(AuditOrder order) {
-        return store.find(List.of(), Place.NEWEST, order, 0, 10).stream()
+        return store.find(List.of(), Cursor.NEWEST, order, 0, 10).stream()
                 .map(AuditRecord::number)
                 .toList();
     }
 
     @Test
-    void noticesWhatIsChangedTakenOutOrCutOff() throws SQLException {
+    void detectsAlteredDeletedAndTruncatedRecords() throws SQLException {
         IntStream.range(0, RECORDS).forEach(this::append);
         tamper("update audit_record set who = 'eve' where number = 7");
         assertEquals(7, firstBroken());
@@ -108,11 +108,11 @@ final class AuditLogTest {
     }
 
     @Test
-    void letsTheOldestGoAndStillChecksTheChain() throws SQLException {
+    void verifiesChainAfterTrimmingOldRecords() throws SQLException {
         database.close();
         open(RECORDS);
         IntStream.range(0, 3 * RECORDS).forEach(this::append);
-        List<AuditRecord> kept = store.find(List.of(), Place.NEWEST, 0, 3 * RECORDS);
+        List<AuditRecord> kept = store.find(List.of(), Cursor.NEWEST, 0, 3 * RECORDS);
         assertTrue(kept.size() >= RECORDS && kept.size() <= RECORDS + RECORDS / 8, kept::toString);
         assertEquals(3 * RECORDS, kept.getFirst().number());
         assertEquals(0, firstBroken());
@@ -121,13 +121,13 @@ final class AuditLogTest {
         assertEquals(first + 1, firstBroken());
     }
 
-    /** Its number; 0: the chain holds. */
+    /** Returns the number of the first broken record, or 0 if the chain is intact. */
     private long firstBroken() {
         return AuditLog.firstBroken(store).map(AuditRecord::number).orElse(0L);
     }
 
     private void tamper(String sql) throws SQLException {
-        String url = "jdbc:h2:retry:" + folder.resolve("new/management").toAbsolutePath();
+        String url = "jdbc:h2:retry:" + directory.resolve("new/management").toAbsolutePath();
         String opened = url + ";WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE;CACHE_SIZE=4096";
         try (Connection connection = DriverManager.getConnection(opened, "sa", "");
                 Statement statement = connection.createStatement()) {

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class AccountsTest {
     private static final String PASSWORD = "right password";
 
-    @TempDir Path folder = Path.of("");
+    @TempDir Path directory = Path.of("");
     private final AtomicLong nowMs = new AtomicLong(1_000_000);
     private final InstantSource clock = () -> Instant.ofEpochMilli(nowMs.get());
     private H2Database database;
@@ -36,7 +36,7 @@ final class AccountsTest {
 
     @BeforeEach
     void open() {
-        database = ConsoleSynchronizer.openDatabase(folder.resolve("new"));
+        database = ConsoleSynchronizer.openDatabase(directory.resolve("new"));
         KeyValueCache store = new KeyValueCache(database, Optional.empty());
         accounts = new Accounts(store, new Passwords(10), clock);
     }
@@ -50,25 +50,25 @@ final class AccountsTest {
     void signsInWithTheRightPasswordInAnySpellingOfTheName() {
         accounts.add("Ada", Role.OPERATOR, PASSWORD);
         assertEquals("ada", accounts.signIn(" ADA ", PASSWORD).name());
-        refuses(Reason.WRONG_SECRET, () -> accounts.signIn("ada", "wrong password"));
-        refuses(Reason.WRONG_SECRET, () -> accounts.signIn("nobody", PASSWORD));
+        assertRejected(Reason.WRONG_SECRET, () -> accounts.signIn("ada", "wrong password"));
+        assertRejected(Reason.WRONG_SECRET, () -> accounts.signIn("nobody", PASSWORD));
     }
 
     @Test
-    void changesAPasswordForWhoeverKnowsTheOldOne() {
+    void changingPasswordRequiresCurrentPassword() {
         Account before = accounts.add("ada", Role.OPERATOR, PASSWORD);
-        refuses(
+        assertRejected(
                 Reason.WRONG_SECRET,
                 () -> accounts.changePassword("ada", "wrong password", "another password"));
-        refuses(Reason.INVALID, () -> accounts.changePassword("ada", PASSWORD, "short"));
+        assertRejected(Reason.INVALID, () -> accounts.changePassword("ada", PASSWORD, "short"));
         Account after = accounts.changePassword("ada", PASSWORD, "another password");
         assertNotEquals(before.secretsVersion(), after.secretsVersion());
-        refuses(Reason.WRONG_SECRET, () -> accounts.signIn("ada", PASSWORD));
+        assertRejected(Reason.WRONG_SECRET, () -> accounts.signIn("ada", PASSWORD));
         assertEquals("ada", accounts.signIn("ada", "another password").name());
     }
 
     @Test
-    void keepsNoPassword() {
+    void storesOnlyPasswordHash() {
         accounts.add("ada", Role.OPERATOR, PASSWORD);
         Account account = accounts.find("ada").orElseThrow();
         assertFalse(account.toString().contains(PASSWORD));
@@ -79,12 +79,12 @@ final class AccountsTest {
     void locksAfterFiveWrongPasswordsAndLongerAfterEachFurtherOne() {
         accounts.add("ada", Role.OPERATOR, PASSWORD);
         fail(Accounts.FAILURES_MAX);
-        refuses(Reason.LOCKED, () -> accounts.signIn("ada", PASSWORD));
+        assertRejected(Reason.LOCKED, () -> accounts.signIn("ada", PASSWORD));
 
         nowMs.addAndGet(Accounts.FIRST_LOCK_MS);
         fail(1);
         nowMs.addAndGet(Accounts.FIRST_LOCK_MS);
-        refuses(Reason.LOCKED, () -> accounts.signIn("ada", PASSWORD));
+        assertRejected(Reason.LOCKED, () -> accounts.signIn("ada", PASSWORD));
 
         nowMs.addAndGet(Accounts.FIRST_LOCK_MS);
         accounts.signIn("ada", PASSWORD);
@@ -93,12 +93,12 @@ final class AccountsTest {
     }
 
     @Test
-    void lockOutOutlivesARestart() {
+    void lockoutSurvivesRestart() {
         accounts.add("ada", Role.OPERATOR, PASSWORD);
         fail(Accounts.FAILURES_MAX);
         database.close();
         open();
-        refuses(Reason.LOCKED, () -> accounts.signIn("ada", PASSWORD));
+        assertRejected(Reason.LOCKED, () -> accounts.signIn("ada", PASSWORD));
     }
 
     @Test
@@ -112,30 +112,30 @@ final class AccountsTest {
     }
 
     @Test
-    void refusesShortPasswordsStrangeNamesAndASecondOfTheSameName() {
-        refuses(Reason.INVALID, () -> accounts.add("ada", Role.VIEWER, "short"));
-        refuses(Reason.INVALID, () -> accounts.add("a b", Role.VIEWER, PASSWORD));
+    void rejectsShortPasswordsInvalidNamesAndDuplicates() {
+        assertRejected(Reason.INVALID, () -> accounts.add("ada", Role.VIEWER, "short"));
+        assertRejected(Reason.INVALID, () -> accounts.add("a b", Role.VIEWER, PASSWORD));
         accounts.add("ada", Role.VIEWER, PASSWORD);
-        refuses(Reason.CONFLICT, () -> accounts.add("ADA", Role.ADMINISTRATOR, PASSWORD));
+        assertRejected(Reason.CONFLICT, () -> accounts.add("ADA", Role.ADMINISTRATOR, PASSWORD));
     }
 
     private void fail(int times) {
         for (int i = 0; i < times; i++) {
-            refuses(Reason.WRONG_SECRET, () -> accounts.signIn("ada", "wrong password"));
+            assertRejected(Reason.WRONG_SECRET, () -> accounts.signIn("ada", "wrong password"));
         }
     }
 
-    private static void refuses(Reason reason, Executable call) {
+    private static void assertRejected(Reason reason, Executable call) {
         assertEquals(reason, assertThrows(ManagementException.class, call).reason());
     }
 
     @Test
-    void whoeverRestartsANodeIsLetInAfterwards() {
+    void resumeTokenSignsInAfterRestart() {
         Account ada = accounts.add("ada", Role.OPERATOR, PASSWORD);
-        ResumeToken before = new ResumeToken(folder, clock);
+        ResumeToken before = new ResumeToken(directory, clock);
         String secret = before.issue(ada);
         assertTrue(before.redeem(secret, accounts::find).isEmpty(), "not restarted yet");
-        ResumeToken after = new ResumeToken(folder, clock);
+        ResumeToken after = new ResumeToken(directory, clock);
         assertTrue(after.redeem("another", accounts::find).isEmpty());
         assertEquals("ada", after.redeem(secret, accounts::find).orElseThrow().name());
         nowMs.addAndGet(11_000);
@@ -143,9 +143,9 @@ final class AccountsTest {
 
         String late = after.issue(ada);
         nowMs.addAndGet(16 * 60_000);
-        assertTrue(new ResumeToken(folder, clock).redeem(late, accounts::find).isEmpty());
+        assertTrue(new ResumeToken(directory, clock).redeem(late, accounts::find).isEmpty());
         String old = after.issue(ada);
         accounts.changePassword("ada", PASSWORD, PASSWORD + "!");
-        assertTrue(new ResumeToken(folder, clock).redeem(old, accounts::find).isEmpty());
+        assertTrue(new ResumeToken(directory, clock).redeem(old, accounts::find).isEmpty());
     }
 }

@@ -31,18 +31,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** Who may do what, and what is recorded of it. */
+/** Tests role checks and the audit records that they leave. */
 final class ActionGuardTest {
-    @TempDir Path folder = Path.of("");
+    @TempDir Path directory = Path.of("");
     private H2Database database;
     private AuditStore audit;
     private Accounts accounts;
     private SessionRegistry sessions;
-    private ActionGuard gate;
+    private ActionGuard guard;
 
     @BeforeEach
     void open() {
-        database = ConsoleSynchronizer.openDatabase(folder.resolve("new"));
+        database = ConsoleSynchronizer.openDatabase(directory.resolve("new"));
         audit = new AuditStore(database, "n1", 100);
         accounts =
                 new Accounts(
@@ -50,7 +50,7 @@ final class ActionGuardTest {
                         new Passwords(10),
                         InstantSource.system());
         sessions = new SessionRegistry(InstantSource.system());
-        gate = new ActionGuard(audit, accounts, sessions, InstantSource.system());
+        guard = new ActionGuard(audit, accounts, sessions, InstantSource.system());
     }
 
     @AfterEach
@@ -59,31 +59,31 @@ final class ActionGuardTest {
     }
 
     @Test
-    void aViewerSeesBrokerGroupsAndHandsNothingOver() {
+    void viewerCanReadButNotHandOver() {
         accounts.add("viv", Role.VIEWER, "right password");
         Account viv = accounts.signIn("viv", "right password");
         Session session = sessions.begin(viv, "127.0.0.1");
-        assertTrue(gate.allows(session, BrokerGroups.SEE_BROKER_GROUPS));
-        assertTrue(gate.allows(session, Nodes.SEE_NODES));
-        assertTrue(gate.allows(session, Backups.SEE_BACKUPS));
-        assertFalse(gate.allows(session, Backups.CREATE_BACKUP));
+        assertTrue(guard.allows(session, BrokerGroups.SEE_BROKER_GROUPS));
+        assertTrue(guard.allows(session, Nodes.SEE_NODES));
+        assertTrue(guard.allows(session, Backups.SEE_BACKUPS));
+        assertFalse(guard.allows(session, Backups.CREATE_BACKUP));
         assertEquals("NOT_ALLOWED", handOver(session).substring(0, 11));
     }
 
     @Test
-    void theNodesOwnUserRunsTheClusterAndGovernsNobody() {
+    void localUserIsOperatorButNotAdministrator() {
         Session session = sessions.beginLocal("127.0.0.1");
         assertEquals("done", handOver(session));
-        assertTrue(gate.allows(session, Backups.CREATE_BACKUP));
-        assertFalse(gate.allows(session, Users.ADD_USER));
-        assertFalse(gate.allows(session, Plugins.INSTALL_PLUGIN));
+        assertTrue(guard.allows(session, Backups.CREATE_BACKUP));
+        assertFalse(guard.allows(session, Users.ADD_USER));
+        assertFalse(guard.allows(session, Plugins.INSTALL_PLUGIN));
     }
 
-    /** What the audit log has of it. */
+    /** Attempts a handover and returns the result that the audit log recorded. */
     private String handOver(Session session) {
         try {
             assertTrue(
-                    gate.change(
+                    guard.change(
                             session,
                             BrokerGroups.HAND_OVER,
                             new Change("g1", "", "n2"),
@@ -98,11 +98,11 @@ final class ActionGuardTest {
     }
 
     @Test
-    void theLocalKeyIsForTheNodesUserAlone() throws Exception {
-        SecretFile key = new SecretFile(folder, SecretFile.LOCAL_KEY);
+    void localKeyIsReadableOnlyByOwner() throws Exception {
+        SecretFile key = new SecretFile(directory, SecretFile.LOCAL_KEY);
         assertFalse(key.isRight(""), "there is none yet");
         key.make();
-        Path file = folder.resolve(SecretFile.LOCAL_KEY);
+        Path file = directory.resolve(SecretFile.LOCAL_KEY);
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         String first = Files.readString(file);

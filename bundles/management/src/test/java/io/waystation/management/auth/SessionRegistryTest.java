@@ -21,27 +21,27 @@ final class SessionRegistryTest {
             new SessionRegistry(() -> Instant.ofEpochMilli(nowMs.get()));
 
     @Test
-    void isOverWhenItIsNotUsed() {
+    void idleSessionExpires() {
         Session used = sessions.begin(ADA, "127.0.0.1");
         Session idle = sessions.begin(ADA, "127.0.0.1");
         nowMs.addAndGet(SessionRegistry.IDLE_MS_MAX);
         sessions.use(used);
         nowMs.incrementAndGet();
         sessions.use(used);
-        refuses(Reason.NOT_SIGNED_IN, () -> sessions.use(idle));
+        assertRejected(Reason.NOT_SIGNED_IN, () -> sessions.use(idle));
         assertEquals(List.of(used), sessions.list());
     }
 
     @Test
-    void isOverWhenItIsEnded() {
+    void endedSessionIsRejected() {
         Session session = sessions.begin(ADA, "127.0.0.1");
         sessions.end(sessions.find(session.id()));
-        refuses(Reason.NOT_SIGNED_IN, () -> sessions.use(session));
-        refuses(Reason.NOT_FOUND, () -> sessions.find(session.id()));
+        assertRejected(Reason.NOT_SIGNED_IN, () -> sessions.use(session));
+        assertRejected(Reason.NOT_FOUND, () -> sessions.find(session.id()));
     }
 
     @Test
-    void theOneUnusedForLongestEndsWhenThereAreTooMany() {
+    void evictsLeastRecentlyUsedSessionAtLimit() {
         Session first = sessions.begin(ADA, "127.0.0.1");
         nowMs.incrementAndGet();
         Session second = sessions.begin(ADA, "127.0.0.1");
@@ -51,11 +51,11 @@ final class SessionRegistryTest {
             Session unused = sessions.begin(ADA, "127.0.0.1");
         }
         sessions.check(first);
-        refuses(Reason.NOT_SIGNED_IN, () -> sessions.check(second));
+        assertRejected(Reason.NOT_SIGNED_IN, () -> sessions.check(second));
         assertEquals(SessionRegistry.SESSIONS_MAX, sessions.list().size());
     }
 
-    private static void refuses(Reason reason, Runnable work) {
+    private static void assertRejected(Reason reason, Runnable work) {
         assertEquals(reason, assertThrows(ManagementException.class, work::run).reason());
     }
 }

@@ -28,26 +28,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Two nodes of a cluster, and the rules of its controller between them. */
+/** Tests accounts that two nodes share through the controller's state machine. */
 final class SharedAccountsTest {
     private static final String PASSWORD = "right password";
 
-    @TempDir Path folder = Path.of("");
+    @TempDir Path directory = Path.of("");
     private final Voters voters = new Voters();
     private H2Database first;
     private H2Database second;
-    private Accounts here;
-    private Accounts there;
+    private Accounts firstAccounts;
+    private Accounts secondAccounts;
 
-    /** Carries out commands as voters do, in one order, while one of them leads. */
+    /** A fake controller that applies commands in order, and fails while it has no leader. */
     private static final class Voters implements KeyValueCache.Original {
         private ControllerState state = ControllerState.EMPTY;
-        private boolean isLed = true;
+        private boolean hasLeader = true;
         private long request;
 
         @Override
         public synchronized KeyValues read() {
-            if (!isLed) {
+            if (!hasLeader) {
                 throw new ManagementException(Reason.FAILED, "No voter leads");
             }
             return state.keyValues();
@@ -65,10 +65,10 @@ final class SharedAccountsTest {
 
     @BeforeEach
     void open() {
-        first = ConsoleSynchronizer.openDatabase(folder.resolve("first"));
-        second = ConsoleSynchronizer.openDatabase(folder.resolve("second"));
-        here = accounts(first, Optional.of(voters));
-        there = accounts(second, Optional.of(voters));
+        first = ConsoleSynchronizer.openDatabase(directory.resolve("first"));
+        second = ConsoleSynchronizer.openDatabase(directory.resolve("second"));
+        firstAccounts = accounts(first, Optional.of(voters));
+        secondAccounts = accounts(second, Optional.of(voters));
     }
 
     private static Accounts accounts(H2Database database, Optional<KeyValueCache.Original> voters) {
@@ -83,58 +83,60 @@ final class SharedAccountsTest {
     }
 
     @Test
-    void whoIsAddedAtOneNodeSignsInAtTheOther() {
-        here.addFirst("ada", PASSWORD);
-        assertEquals("ada", there.signIn("ada", PASSWORD).name());
-        refuses(Reason.CONFLICT, () -> there.addFirst("eve", PASSWORD));
-        there.add("bob", Role.ADMINISTRATOR, PASSWORD);
-        here.remove("ada");
-        refuses(Reason.WRONG_SECRET, () -> there.signIn("ada", PASSWORD));
-        refuses(Reason.INVALID, () -> there.remove("bob"));
+    void accountAddedOnOneNodeSignsInOnAnother() {
+        firstAccounts.addFirst("ada", PASSWORD);
+        assertEquals("ada", secondAccounts.signIn("ada", PASSWORD).name());
+        assertRejected(Reason.CONFLICT, () -> secondAccounts.addFirst("eve", PASSWORD));
+        secondAccounts.add("bob", Role.ADMINISTRATOR, PASSWORD);
+        firstAccounts.remove("ada");
+        assertRejected(Reason.WRONG_SECRET, () -> secondAccounts.signIn("ada", PASSWORD));
+        assertRejected(Reason.INVALID, () -> secondAccounts.remove("bob"));
     }
 
     @Test
-    void wrongPasswordsCountAtWhicheverNodeTheyAreTried() {
-        here.addFirst("ada", PASSWORD);
+    void countsFailedSignInsAcrossNodes() {
+        firstAccounts.addFirst("ada", PASSWORD);
         IntStream.range(0, Accounts.FAILURES_MAX)
                 .parallel()
                 .forEach(
                         i ->
-                                refuses(
+                                assertRejected(
                                         Reason.WRONG_SECRET,
-                                        () -> (i % 2 == 0 ? here : there).signIn("ada", "wrong")));
-        refuses(Reason.LOCKED, () -> here.signIn("ada", PASSWORD));
-        refuses(Reason.LOCKED, () -> there.signIn("ada", PASSWORD));
+                                        () ->
+                                                (i % 2 == 0 ? firstAccounts : secondAccounts)
+                                                        .signIn("ada", "wrong")));
+        assertRejected(Reason.LOCKED, () -> firstAccounts.signIn("ada", PASSWORD));
+        assertRejected(Reason.LOCKED, () -> secondAccounts.signIn("ada", PASSWORD));
     }
 
     @Test
-    void whileNoVoterLeadsKnownUsersSignInAndAreLockedOut() {
-        here.addFirst("ada", PASSWORD);
-        there.signIn("ada", PASSWORD);
-        voters.isLed = false;
-        assertEquals("ada", there.signIn("ada", PASSWORD).name());
-        refuses(Reason.FAILED, () -> there.add("bob", Role.VIEWER, PASSWORD));
+    void signInAndLockoutWorkWithoutControllerLeader() {
+        firstAccounts.addFirst("ada", PASSWORD);
+        secondAccounts.signIn("ada", PASSWORD);
+        voters.hasLeader = false;
+        assertEquals("ada", secondAccounts.signIn("ada", PASSWORD).name());
+        assertRejected(Reason.FAILED, () -> secondAccounts.add("bob", Role.VIEWER, PASSWORD));
         for (int i = 0; i < Accounts.FAILURES_MAX; i++) {
-            refuses(Reason.WRONG_SECRET, () -> there.signIn("ada", "wrong"));
+            assertRejected(Reason.WRONG_SECRET, () -> secondAccounts.signIn("ada", "wrong"));
         }
-        refuses(Reason.LOCKED, () -> there.signIn("ada", PASSWORD));
-        voters.isLed = true;
-        assertEquals("ada", there.signIn("ada", PASSWORD).name());
-        assertEquals("bob", there.add("bob", Role.VIEWER, PASSWORD).name());
+        assertRejected(Reason.LOCKED, () -> secondAccounts.signIn("ada", PASSWORD));
+        voters.hasLeader = true;
+        assertEquals("ada", secondAccounts.signIn("ada", PASSWORD).name());
+        assertEquals("bob", secondAccounts.add("bob", Role.VIEWER, PASSWORD).name());
     }
 
-    /** What a copy knows outlives the process, and a cluster that begins takes it over. */
+    /** The cached accounts survive a restart, and a new cluster imports them. */
     @Test
-    void aClusterTakesOverTheAccountsOfANodeThatWasAlone() {
-        assertTrue(there.isEmpty());
+    void clusterImportsAccountsOfStandaloneNode() {
+        assertTrue(secondAccounts.isEmpty());
         accounts(first, Optional.empty()).addFirst("ada", PASSWORD);
         Accounts joined = accounts(first, Optional.of(voters));
         assertFalse(joined.isEmpty());
         joined.signIn("ada", PASSWORD);
-        assertEquals("ada", there.signIn("ada", PASSWORD).name());
+        assertEquals("ada", secondAccounts.signIn("ada", PASSWORD).name());
     }
 
-    private static void refuses(Reason reason, Executable call) {
+    private static void assertRejected(Reason reason, Executable call) {
         assertEquals(reason, assertThrows(ManagementException.class, call).reason());
     }
 }

@@ -38,18 +38,18 @@ final class LastBackupsTest {
     }
 
     @Test
-    void anAlarmIsThereUntilThereIsAGoodBackupThatIsNewEnough(@TempDir Path folder) {
-        try (H2Database database = ConsoleSynchronizer.openDatabase(folder.resolve("new"))) {
+    void alarmClearsOnlyAfterRecentSuccessfulBackup(@TempDir Path directory) {
+        try (H2Database database = ConsoleSynchronizer.openDatabase(directory.resolve("new"))) {
             KeyValueCache shared = new KeyValueCache(database, Optional.empty());
             assertEquals(Map.of(), LastBackups.find(shared.now(), GROUPS, hours(100)));
             shared.change(seen -> Map.of(Setting.BACKUP_HOURS.key(), "24"));
             assertEquals(Map.of(OLD, 0L), LastBackups.find(shared.now(), GROUPS, hours(100)));
-            LastBackups.ended(shared, "g1", true, hours(100));
+            LastBackups.recordResult(shared, "g1", true, hours(100));
             assertEquals(Map.of(), LastBackups.find(shared.now(), GROUPS, hours(123)));
             assertEquals(Map.of(OLD, 25L), LastBackups.find(shared.now(), GROUPS, hours(125)));
-            LastBackups.ended(shared, "g1", false, hours(110));
+            LastBackups.recordResult(shared, "g1", false, hours(110));
             assertEquals(Map.of(FAILED, 0L), LastBackups.find(shared.now(), GROUPS, hours(111)));
-            LastBackups.ended(shared, "g1", true, hours(112));
+            LastBackups.recordResult(shared, "g1", true, hours(112));
             assertEquals(Map.of(), LastBackups.find(shared.now(), GROUPS, hours(113)));
         }
     }

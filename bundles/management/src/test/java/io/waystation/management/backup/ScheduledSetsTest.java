@@ -15,12 +15,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Retention of scheduled backups, and the stored list of runs. */
+/** Tests the retention of scheduled backups and the persisted history of runs. */
 final class ScheduledSetsTest {
     @TempDir Path root;
 
     @Test
-    void keepsTheNewestVerifiedBackupsAndWhateverIsNotItsOwn() throws IOException {
+    void keepsNewestVerifiedBackupsAndUnrelatedDirectories() throws IOException {
         ScheduledSets sets = new ScheduledSets(root, "n1");
         Path foreign = create(new ScheduledSets(root, "n1-b"), 1);
         Path manual = Files.createDirectory(root.resolve("n1-before-upgrade"));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Which groups are handed over so that each node has its share of masters. */
+/** Tests which handovers are planned to give each node its share of masters. */
 public final class MasterBalanceTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
@@ -77,21 +77,21 @@ public final class MasterBalanceTest {
     }
 
     @Test
-    void oneMoreIsNoReasonToMove() {
+    void toleratesImbalanceOfOne() {
         assertEquals(
                 List.of(),
                 plan(group("g1", "n1", "n1", "n2", "n3"), group("g2", "n2", "n1", "n2", "n3")));
     }
 
     @Test
-    void onlyWhoIsInSyncGetsOne() {
+    void handsOverOnlyToInSyncReplicas() {
         assertEquals(
                 List.of("g2: n1 to n3"),
                 plan(group("g1", "n1", "n1"), group("g2", "n1", "n1", "n3")));
     }
 
     @Test
-    void whatHasNoMasterStays() {
+    void skipsGroupsWithoutMaster() {
         assertEquals(List.of(), plan(group("g1", "", "n1", "n2"), group("g2", "", "n1", "n2")));
     }
 }

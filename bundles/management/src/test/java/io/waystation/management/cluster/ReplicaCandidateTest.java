@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Which node gets a further replica of g1, which is on n1 in zone east. */
+/** Tests the choice of a node for another replica of group g1, which is on node n1 in zone east. */
 final class ReplicaCandidateTest {
 
     /**
-     * @param places {@code node zone}
+     * Creates a group.
+     *
+     * @param places one {@code "node zone"} string per replica; an empty zone makes the replica
+     *     unreachable
      */
     private static BrokerGroup group(String name, String... places) {
         List<Replica> replicas =
@@ -48,13 +51,13 @@ final class ReplicaCandidateTest {
     }
 
     @Test
-    void anotherZoneGoesBeforeFewerReplicas() {
+    void prefersNewZoneOverFewerReplicas() {
         assertEquals(
                 "n3", chosen(group("g2", "n2 east", "n3 west"), group("g3", "n3 west", "n4 east")));
     }
 
     @Test
-    void ofOneZoneTheNodeWithFewestReplicasIsChosen() {
+    void prefersFewestReplicasWithinZone() {
         assertEquals(
                 "n4",
                 chosen(
@@ -63,13 +66,13 @@ final class ReplicaCandidateTest {
     }
 
     @Test
-    void whoseZoneIsUnknownComesBetween() {
+    void ranksUnknownZoneBetweenNewAndUsedZone() {
         assertEquals("n4", chosen(group("g2", "n2 east", "n3 east")));
         assertEquals("n3", chosen(group("g2", "n2 east", "n3 west")));
     }
 
     @Test
-    void whoDoesNotAnswerIsNotChosen() {
+    void skipsUnreachableNodes() {
         assertEquals("n2", chosen(group("g2", "n2 east", "n3 ", "n4 ")));
         assertEquals(
                 Optional.empty(),

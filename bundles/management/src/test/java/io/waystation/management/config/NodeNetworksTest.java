@@ -18,26 +18,29 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** In which zone a node takes clients to be: by its settings, the document, and whoever leads. */
+/**
+ * Tests how a node maps clients to zones from its settings and the document, with or without a
+ * controller leader.
+ */
 final class NodeNetworksTest {
     private static final List<String> OWN = List.of("East@10.1.0.0/16", "west@10.2.0.0/16");
 
     @TempDir Path data = Path.of("");
     private Configuration document = Configuration.EMPTY;
-    private boolean isLed = true;
+    private boolean hasLeader = true;
 
-    private NodeNetworks node(boolean isAlone) {
-        return new NodeNetworks(data, isAlone, OWN, this::read);
+    private NodeNetworks node(boolean isStandalone) {
+        return new NodeNetworks(data, isStandalone, OWN, this::read);
     }
 
     private Configuration read() {
-        if (!isLed) {
+        if (!hasLeader) {
             throw new ManagementException(Reason.FAILED, "No voter leads");
         }
         return document;
     }
 
-    private void say(String zone, String... networks) {
+    private void setNetworks(String zone, String... networks) {
         document =
                 new Configuration(
                         Map.of(
@@ -57,7 +60,7 @@ final class NodeNetworksTest {
         InetAddress client = InetAddress.ofLiteral("10.2.0.1");
         assertEquals("west", zones.of(null, client));
 
-        say("west", "10.3.0.0/16");
+        setNetworks("west", "10.3.0.0/16");
         node.refresh();
         assertEquals("unknown", zones.of(null, client));
         assertEquals("west", zone(node, "10.3.0.1"));
@@ -69,11 +72,11 @@ final class NodeNetworksTest {
     }
 
     @Test
-    void goesOnByItsCopyWhileNobodyLeads() throws IOException {
-        say("east");
+    void usesCachedNetworksWithoutControllerLeader() throws IOException {
+        setNetworks("east");
         node(false).refresh();
 
-        isLed = false;
+        hasLeader = false;
         NodeNetworks restarted = node(false);
         assertThrows(ManagementException.class, restarted::refresh);
         assertEquals("unknown", zone(restarted, "10.1.0.1"));
@@ -84,9 +87,9 @@ final class NodeNetworksTest {
     }
 
     @Test
-    void saysWhatAnotherDocumentMeans() {
+    void describesEffectsOfChangedDocument() {
         Configuration before = document;
-        say("east");
+        setNetworks("east");
         assertEquals(
                 List.of("Zone east: no client belongs to it by its address"),
                 NetworkTable.effects(before, document));
@@ -97,7 +100,7 @@ final class NodeNetworksTest {
     }
 
     @Test
-    void aZoneTakesNetworksFromTheOneThatHasThem() {
+    void assigningNetworkRemovesItFromOtherZone() {
         NetworkTable table = NetworkTable.of(OWN, Configuration.EMPTY);
         assertEquals(
                 Map.of("east", List.of(), "west", List.of("10.2.0.0/16", "10.1.0.0/16")),

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A group of three under strategy sync: two are in sync, and the smallest set is two. */
+/**
+ * Tests previews for a {@code sync} group of three replicas, with two in sync and {@code
+ * minInSync=2}.
+ */
 class OptionEffectsTest {
     private static final GroupName GROUP = new GroupName("g1");
     private static final NodeId N1 = new NodeId("n1");
@@ -37,7 +40,7 @@ class OptionEffectsTest {
                     "retentionHours", "72",
                     "retentionBytes", "0");
 
-    private static List<String> effects(Map<String, String> before, Map<String, String> wanted) {
+    private static List<String> effects(Map<String, String> before, Map<String, String> desired) {
         GroupRecord group =
                 new GroupRecord(
                         GROUP,
@@ -59,11 +62,11 @@ class OptionEffectsTest {
                         ControllerState.of(List.of(group), Configuration.EMPTY, VoterSet.NONE),
                         List.of(new ReplicaView(GROUP, N1, 7, OWN, LogEnd.EMPTY)),
                         List.of());
-        return OptionEffects.of(view, group, wanted);
+        return OptionEffects.of(view, group, desired);
     }
 
     @Test
-    void saysThatWritesStopUntilEnoughAreInSync() {
+    void warnsThatWritesStopUntilEnoughReplicasAreInSync() {
         assertEquals(
                 List.of(
                         "Group g1: under strategy sync it accepts no writes until 3 replicas are in"
@@ -72,7 +75,7 @@ class OptionEffectsTest {
     }
 
     @Test
-    void saysThatSoManyReplicasThereAreNot() {
+    void warnsWhenMinInSyncExceedsReplicaCount() {
         assertEquals(
                 List.of(
                         "Group g1: it has 3 replicas, so that under strategy sync it never accepts"
@@ -81,7 +84,7 @@ class OptionEffectsTest {
     }
 
     @Test
-    void saysWhatCanBeLostWhenFewerAreEnough() {
+    void warnsOfLossWhenDurabilityIsLowered() {
         List<String> lost =
                 List.of(
                         "Group g1: messages acknowledged by fewer than 2 replicas are lost if those"
@@ -91,7 +94,7 @@ class OptionEffectsTest {
     }
 
     @Test
-    void saysWhenSendsAreAnsweredUnderAnotherStrategy() {
+    void describesAcknowledgementUnderNewStrategy() {
         assertEquals(
                 List.of(
                         "Group g1: a send is acknowledged when the master has the message;"
@@ -100,7 +103,7 @@ class OptionEffectsTest {
     }
 
     @Test
-    void saysThatWritesStopForAMomentWhenTheLogChangesHands() {
+    void warnsOfWritePauseWhenSwitchingToRaft() {
         assertEquals(
                 List.of(
                         "Group g1: a send is acknowledged when more than half of its replicas have"
@@ -121,7 +124,7 @@ class OptionEffectsTest {
     }
 
     @Test
-    void saysWhereReplicasAndMastersWillBe() {
+    void describesReplicaAndMasterPlacement() {
         assertEquals(
                 List.of(
                         "Group g1: its replicas will be on [n1, n2]",
@@ -133,7 +136,7 @@ class OptionEffectsTest {
     }
 
     @Test
-    void saysWhichMessagesAreDeletedWhenFewerAreKept() {
+    void warnsOfDeletionWhenRetentionIsReduced() {
         assertEquals(
                 List.of(
                         "Group g1: the oldest messages, beyond 1000 bytes of its log, are deleted"
@@ -151,7 +154,7 @@ class OptionEffectsTest {
     }
 
     @Test
-    void saysWhatTheNodesOwnSettingsDecideAgain() {
+    void reportsOptionsThatRevertToNodeSettings() {
         assertEquals(
                 List.of("Group g1: inSyncLagMs reverts to each node's own setting"),
                 effects(Map.of("inSyncLagMs", "1000"), Map.of()));

@@ -31,18 +31,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What the controller and the replicas say, put together. */
+/**
+ * Tests how the controller's records and the replicas' reports are combined, and the previews that
+ * use the result.
+ */
 final class BrokerGroupTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");
     private static final NodeId N3 = new NodeId("n3");
     private static final Term TERM = Term.of(0, 0, 2);
 
-    /** n1 is master, n2 in sync, n3 behind and silent. */
+    /**
+     * Returns a group in which n1 is master, n2 is in sync, and n3 is out of sync and unreachable.
+     */
     private static BrokerGroup group() {
         return GroupReader.decided(
                 record(Set.of(N1, N2)),
-                List.of(said("n1", "master", 900), said("n2", "slave", 700)));
+                List.of(report("n1", "master", 900), report("n2", "slave", 700)));
     }
 
     private static GroupRecord record(Set<NodeId> inSync) {
@@ -69,7 +74,7 @@ final class BrokerGroupTest {
                 Reach.ANY);
     }
 
-    private static ReplicaFacts said(String node, String role, long appended) {
+    private static ReplicaFacts report(String node, String role, long appended) {
         return new ReplicaFacts(
                 node + ":10911",
                 Map.of(
@@ -86,7 +91,7 @@ final class BrokerGroupTest {
     }
 
     @Test
-    void theControllerSaysWhoIsMasterAndReplicasHowFarTheyAre() {
+    void takesMasterFromControllerAndPositionsFromReplicas() {
         BrokerGroup group = group();
         assertEquals("n1", group.master());
         assertEquals("0.0.2", group.term());
@@ -128,8 +133,8 @@ final class BrokerGroupTest {
     }
 
     @Test
-    void aGroupWithoutControllerIsWhatItsReplicaSays() {
-        BrokerGroup group = GroupReader.alone("g1", List.of(said("n1", "master", 900)));
+    void buildsStandaloneGroupFromReplicaReport() {
+        BrokerGroup group = GroupReader.standalone("g1", List.of(report("n1", "master", 900)));
         assertEquals(BrokerGroup.Knowledge.ALONE, group.knowledge());
         assertEquals("n1", group.master());
         assertEquals(List.of("n1"), group.members());
@@ -137,50 +142,51 @@ final class BrokerGroupTest {
     }
 
     @Test
-    void ofReplicasThatElectByThemselvesTheMasterIsBelieved() {
+    void prefersMasterReportWithoutController() {
         BrokerGroup group =
-                GroupReader.alone(
-                        "g1", List.of(said("n2", "slave", 700), said("n1", "master", 900)));
+                GroupReader.standalone(
+                        "g1", List.of(report("n2", "slave", 700), report("n1", "master", 900)));
         assertEquals(List.of("n2", "n1"), group.members());
         assertEquals(200, group.replicas().getFirst().lagBytes());
     }
 
     @Test
-    void aGroupWhoseReplicaIsSilentHasNoMaster() {
-        BrokerGroup group = GroupReader.alone("g1", List.of(new ReplicaFacts("h:10911", Map.of())));
+    void groupWithUnreachableReplicaHasNoMaster() {
+        BrokerGroup group =
+                GroupReader.standalone("g1", List.of(new ReplicaFacts("h:10911", Map.of())));
         assertEquals("", group.master());
         assertEquals("", group.term());
         assertEquals(Replica.State.SILENT, group.replicas().getFirst().state());
     }
 
     @Test
-    void onlyAReplicaThatIsInSyncAndAnswersTakesOver() {
+    void handoverRequiresReachableInSyncReplica() {
         BrokerGroup group = group();
         assertTrue(HandOver.of(group, "n2").isPossible());
         assertEquals("n1", HandOver.of(group, "n2").from());
-        refused(
+        assertRefused(
                 group,
                 "n3",
                 "n3 cannot become master of g1: it is not in sync; the in-sync replicas are n1,"
                         + " n2");
-        refused(group, "n1", "n1 is master of g1 already");
-        refused(group, "n9", "n9 cannot become master of g1: it has no replica");
+        assertRefused(group, "n1", "n1 is master of g1 already");
+        assertRefused(group, "n9", "n9 cannot become master of g1: it has no replica");
         BrokerGroup silent =
-                GroupReader.decided(record(Set.of(N1, N2)), List.of(said("n1", "master", 900)));
-        refused(silent, "n2", "n2 cannot become master of g1: it does not respond");
+                GroupReader.decided(record(Set.of(N1, N2)), List.of(report("n1", "master", 900)));
+        assertRefused(silent, "n2", "n2 cannot become master of g1: it does not respond");
     }
 
     @Test
-    void whereReplicasElectByThemselvesWhoFollowsCloselyTakesOver() {
+    void selfElectedGroupHandsOverOnlyToInSyncReplica() {
         BrokerGroup group =
                 GroupReader.selfElected(
                         record(Set.of()),
-                        List.of(said("n2", "slave", 700), said("n1", "master", 900)));
+                        List.of(report("n2", "slave", 700), report("n1", "master", 900)));
         assertEquals(BrokerGroup.Knowledge.SELF_ELECTED, group.knowledge());
         assertEquals(List.of("n1", "n2", "n3"), group.members());
         assertTrue(HandOver.of(group, "n2").isPossible());
-        refused(group, "n1", "n1 is master of g1 already");
-        refused(
+        assertRefused(group, "n1", "n1 is master of g1 already");
+        assertRefused(
                 group,
                 "n3",
                 "n3 cannot become master of g1: it is not in sync; the in-sync replicas are n1,"
@@ -188,7 +194,7 @@ final class BrokerGroupTest {
     }
 
     @Test
-    void aNodeIsDrainedWhereAnotherReplicaCanTakeOver() {
+    void drainRequiresAnotherElectableReplica() {
         assertEquals(
                 List.of(new HandOver("g1", "n1", "n2", "")), Drain.plan(List.of(group()), "n1"));
         assertEquals(List.of(), Drain.plan(List.of(group()), "n2"));
@@ -196,8 +202,8 @@ final class BrokerGroupTest {
         BrokerGroup drained =
                 GroupReader.decided(
                         record(Set.of(N1, N2), Map.of("drained", "n2")),
-                        List.of(said("n1", "master", 900), said("n2", "slave", 700)));
-        refused(drained, "n2", "n2 cannot become master of g1: its node is drained");
+                        List.of(report("n1", "master", 900), report("n2", "slave", 700)));
+        assertRefused(drained, "n2", "n2 cannot become master of g1: its node is drained");
         assertFalse(drained.replicas().get(1).inDoubt());
         assertEquals(
                 List.of("no other replica of group g1 could be master instead of n1"),
@@ -205,21 +211,22 @@ final class BrokerGroupTest {
     }
 
     @Test
-    void aNodeIsDrainedWhereReplicasElectByThemselves() {
-        List<ReplicaFacts> said = List.of(said("n1", "master", 900), said("n2", "slave", 700));
-        BrokerGroup group = GroupReader.selfElected(record(Set.of()), said);
+    void plansDrainOfSelfElectedGroup() {
+        List<ReplicaFacts> reports =
+                List.of(report("n1", "master", 900), report("n2", "slave", 700));
+        BrokerGroup group = GroupReader.selfElected(record(Set.of()), reports);
         assertEquals(List.of(new HandOver("g1", "n1", "n2", "")), Drain.plan(List.of(group), "n1"));
         BrokerGroup drained =
-                GroupReader.selfElected(record(Set.of(), Map.of("drained", "n2")), said);
-        refused(drained, "n2", "n2 cannot become master of g1: its node is drained");
+                GroupReader.selfElected(record(Set.of(), Map.of("drained", "n2")), reports);
+        assertRefused(drained, "n2", "n2 cannot become master of g1: its node is drained");
     }
 
     @Test
-    void aReplicaIsRemovedWhereEnoughStayInSync() {
+    void removalRequiresEnoughRemainingInSyncReplicas() {
         BrokerGroup all =
                 GroupReader.decided(
                         record(Set.of(N1, N2, N3)),
-                        List.of(said("n1", "master", 900), said("n2", "slave", 700)));
+                        List.of(report("n1", "master", 900), report("n2", "slave", 700)));
         ReplicaChange change = ReplicaChange.removing(all, "n1");
         assertEquals(
                 new ReplicaChange("g1", "n1", List.of("n2", "n3"), "", change.warning()), change);
@@ -227,7 +234,7 @@ final class BrokerGroupTest {
         BrokerGroup tolerant =
                 GroupReader.decided(
                         record(Set.of(N1, N2, N3), Map.of("minInSync", "1")),
-                        List.of(said("n1", "master", 900), said("n2", "slave", 700)));
+                        List.of(report("n1", "master", 900), report("n2", "slave", 700)));
         assertEquals("", ReplicaChange.removing(tolerant, "n1").warning());
         assertEquals("", ReplicaChange.removing(group(), "n3").obstacle());
         assertEquals(
@@ -237,14 +244,14 @@ final class BrokerGroupTest {
                 "n9 has no replica of g1; the replicas are on n1, n2, n3",
                 ReplicaChange.removing(group(), "n9").obstacle());
         BrokerGroup alone =
-                GroupReader.decided(record(Set.of(N1)), List.of(said("n1", "master", 900)));
+                GroupReader.decided(record(Set.of(N1)), List.of(report("n1", "master", 900)));
         assertEquals(
                 "n1 is the only reachable in-sync replica of g1",
                 ReplicaChange.removing(alone, "n1").obstacle());
     }
 
     @Test
-    void aReplicaIsAddedWhereThereIsNone() {
+    void addsReplicaOnlyOnNodeWithoutOne() {
         assertEquals(
                 new ReplicaChange("g1", "n4", List.of("n1", "n2", "n3", "n4"), "", ""),
                 ReplicaChange.adding(group(), "n4"));
@@ -253,9 +260,9 @@ final class BrokerGroupTest {
     }
 
     @Test
-    void whereReplicasElectByThemselvesMoreThanHalfStayInSync() {
+    void removalFromSelfElectedGroupKeepsMajorityInSync() {
         BrokerGroup group =
-                GroupReader.selfElected(record(Set.of()), List.of(said("n1", "master", 900)));
+                GroupReader.selfElected(record(Set.of()), List.of(report("n1", "master", 900)));
         assertTrue(ReplicaChange.adding(group, "n4").isPossible());
         assertTrue(ReplicaChange.removing(group, "n3").isPossible());
         assertEquals(
@@ -267,15 +274,15 @@ final class BrokerGroupTest {
         return Drain.plan(List.of(group), node).stream().map(HandOver::obstacle).toList();
     }
 
-    private static void refused(BrokerGroup group, String to, String why) {
+    private static void assertRefused(BrokerGroup group, String to, String message) {
         ManagementException refusal =
                 assertThrows(ManagementException.class, () -> HandOver.of(group, to).check());
         assertEquals(Reason.INVALID, refusal.reason());
-        assertTrue(refusal.getMessage().startsWith(why), refusal.getMessage());
+        assertTrue(refusal.getMessage().startsWith(message), refusal.getMessage());
     }
 
     @Test
-    void aRestartIsNoticedByGroupsThatHaveTooFewOthers() {
+    void restartAffectsGroupsWithTooFewOtherReplicas() {
         BrokerGroup group = group();
         assertEquals(effect(Outcome.TAKES_NOTHING, "n2"), restart(group, "n1"));
         assertEquals(effect(Outcome.TAKES_NOTHING, ""), restart(group, "n2"));
@@ -284,9 +291,9 @@ final class BrokerGroupTest {
         BrokerGroup enough =
                 GroupReader.decided(
                         record(Set.of(N1, N2), Map.of("minInSync", "1")),
-                        List.of(said("n1", "master", 900), said("n2", "slave", 700)));
+                        List.of(report("n1", "master", 900), report("n2", "slave", 700)));
         assertEquals(effect(Outcome.HANDS_OVER, "n2"), restart(enough, "n1"));
-        BrokerGroup alone = GroupReader.alone("g1", List.of(said("n1", "master", 900)));
+        BrokerGroup alone = GroupReader.standalone("g1", List.of(report("n1", "master", 900)));
         assertEquals(effect(Outcome.IS_AWAY, ""), restart(alone, "n1"));
     }
 
@@ -296,9 +303,9 @@ final class BrokerGroupTest {
                 GroupReader.decided(
                         record(Set.of(N1, N2, N3)),
                         List.of(
-                                said("n1", "master", 900),
-                                said("n2", "slave", 900),
-                                said("n3", "slave", 900)));
+                                report("n1", "master", 900),
+                                report("n2", "slave", 900),
+                                report("n3", "slave", 900)));
         Map<NodeId, String> zones = Map.of(N1, "a", N2, "a", N3, "b");
         ZonePolicy refuse = new ZonePolicy(2, BelowMinimum.REFUSE, zones);
         ZonePolicy degrade = new ZonePolicy(2, BelowMinimum.DEGRADE, zones);

@@ -27,7 +27,7 @@ final class DiagnosticsTest {
     }
 
     @Test
-    void keepsTheNewest() {
+    void returnsOnlyNewestEntries() {
         String log = FAILED + OTHER.repeat(500);
         assertEquals(OTHER.repeat(500), Diagnostics.tail(log, List.of()));
     }

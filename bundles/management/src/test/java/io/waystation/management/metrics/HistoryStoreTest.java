@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 final class HistoryStoreTest {
     private static final Series SENT = new Series(Measure.MESSAGES_IN, "g1");
-    private static final Series WAITED = new Series(Measure.LATENCY, "g1");
+    private static final Series LATENCY = new Series(Measure.LATENCY, "g1");
     private static final long STEP_MS = Resolution.FINE.stepMs();
     private static final long COARSE_MS = Resolution.COARSE.stepMs();
     private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
@@ -29,12 +29,12 @@ final class HistoryStoreTest {
     private static final int READS_MAX = 60;
     private static final int MORE_THAN_A_PAGE = 1_000;
 
-    @TempDir Path folder = Path.of("");
+    @TempDir Path directory = Path.of("");
     private HistoryStore store;
 
     @BeforeEach
     void open() {
-        store = HistoryStore.open(folder.resolve("new"));
+        store = HistoryStore.open(directory.resolve("new"));
     }
 
     @AfterEach
@@ -43,7 +43,7 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void keepsADayOf200SeriesInLittleRoomAndReadsItInUnderASecond() throws IOException {
+    void storesADayOf200SeriesCompactlyAndReadsItInUnderASecond() throws IOException {
         long endMs = START_MS + DAY_MS + TimeUnit.HOURS.toMillis(1);
         Map<Series, Double> values = new HashMap<>();
         for (int i = 0; i < SERIES; i++) {
@@ -65,19 +65,19 @@ final class HistoryStoreTest {
         }
         assertTrue(tookNs < TimeUnit.SECONDS.toNanos(1), tookNs + " ns");
         store.close();
-        long bytes = Files.size(folder.resolve("new/history.mv.db"));
-        store = HistoryStore.open(folder.resolve("new"));
+        long bytes = Files.size(directory.resolve("new/history.mv.db"));
+        store = HistoryStore.open(directory.resolve("new"));
         assertTrue(bytes < BYTES_MAX, bytes + " bytes");
     }
 
     @Test
-    void fiveMinutesBecomeOneValueThatStaysWhenTheyAreLetGo() {
+    void downsampledValueOutlivesFineSamples() {
         for (int i = 0; i < COARSE_MS / STEP_MS; i++) {
             double value = i % 2 == 0 ? 10 : 20;
-            store.add(START_MS + i * STEP_MS, Map.of(SENT, value, WAITED, value));
+            store.add(START_MS + i * STEP_MS, Map.of(SENT, value, LATENCY, value));
         }
         store.close();
-        store = HistoryStore.open(folder.resolve("new"));
+        store = HistoryStore.open(directory.resolve("new"));
         long laterMs = START_MS + DAY_MS + COARSE_MS;
         store.add(laterMs, Map.of(SENT, 1.0));
         assertEquals(
@@ -90,10 +90,10 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void whatWasNotMeasuredIsLeftOut() {
+    void missingSamplesAreNull() {
         store.add(START_MS, Map.of(SENT, 1.0));
-        store.add(START_MS + STEP_MS, Map.of(WAITED, 2.0));
-        store.add(START_MS + 2 * STEP_MS, Map.of(SENT, 3.0, WAITED, 4.0));
+        store.add(START_MS + STEP_MS, Map.of(LATENCY, 2.0));
+        store.add(START_MS + 2 * STEP_MS, Map.of(SENT, 3.0, LATENCY, 4.0));
         store.add(START_MS + 3 * STEP_MS, Map.of(SENT, 5.0));
         assertEquals(
                 List.of(Arrays.asList(1.0, null, 3.0, 5.0), Arrays.asList(null, 2.0, 4.0, null)),
@@ -103,7 +103,7 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void aShortHistoryBeginsWhereItBegan() {
+    void shortHistoryStartsAtFirstSample() {
         store.add(START_MS, Map.of(SENT, 1.0));
         int steps = 360;
         long endMs = START_MS + 60 * STEP_MS;
@@ -113,23 +113,26 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void aDamagedOneBeginsAnew() throws IOException {
+    void replacesDamagedDatabase() throws IOException {
         store.add(START_MS, Map.of(SENT, 1.0));
         store.close();
-        Files.writeString(folder.resolve("new/history.mv.db"), "nonsense");
-        store = HistoryStore.open(folder.resolve("new"));
+        Files.writeString(directory.resolve("new/history.mv.db"), "nonsense");
+        store = HistoryStore.open(directory.resolve("new"));
         assertEquals(0, store.newestMs(Resolution.FINE));
         store.add(START_MS, Map.of(SENT, 1.0));
     }
 
-    /** As web server and timers do when the node stops. */
+    /**
+     * The web server and timers interrupt their threads when the node stops, which must not close
+     * the database.
+     */
     @Test
-    void aReaderThatIsInterruptedDoesNotCloseIt() {
+    void interruptedReaderDoesNotCloseDatabase() {
         for (int i = 0; i < MORE_THAN_A_PAGE; i++) {
             store.add(START_MS + i * STEP_MS, Map.of(SENT, 1.0));
         }
         store.close();
-        store = HistoryStore.open(folder.resolve("new"));
+        store = HistoryStore.open(directory.resolve("new"));
         Thread.currentThread().interrupt();
         List<Timeline.Line> read = store.read(Resolution.FINE, START_MS, STEP_MS, 1).lines();
         boolean unused = Thread.interrupted();

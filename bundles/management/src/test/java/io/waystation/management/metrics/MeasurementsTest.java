@@ -13,7 +13,7 @@ import java.util.Map;
 
 final class MeasurementsTest {
 
-    private static ReplicaFacts said(String node, String role, long appended) {
+    private static ReplicaFacts report(String node, String role, long appended) {
         return new ReplicaFacts(
                 node + ":10911",
                 Map.of(
@@ -29,7 +29,7 @@ final class MeasurementsTest {
     }
 
     @Test
-    void countsWhatStaysInItsZone() {
+    void countsZoneLocalTraffic() {
         assertEquals(
                 List.of(
                         new ZoneTraffic("t", "east", new Share(9, 10), new Share(0, 3)),
@@ -56,18 +56,18 @@ final class MeasurementsTest {
     }
 
     @Test
-    void takesThemFromWhatReplicasSay() {
+    void derivesSeriesFromReplicaReports() {
         Measurements measurements = new Measurements();
-        ReplicaFacts silent = new ReplicaFacts("n3:10911", Map.of());
+        ReplicaFacts unreachable = new ReplicaFacts("n3:10911", Map.of());
         Map<Series, Double> first =
-                measurements.take(
+                measurements.sample(
                         0,
                         Map.of(
                                 "g1",
                                 List.of(
-                                        said("n1", "slave", 700),
-                                        said("n2", "master", 900),
-                                        silent)));
+                                        report("n1", "slave", 700),
+                                        report("n2", "master", 900),
+                                        unreachable)));
         assertEquals(
                 Map.of(
                         new Series(Measure.MESSAGES_IN, "g1"), 12.5,
@@ -80,7 +80,7 @@ final class MeasurementsTest {
                         new Series(Measure.HEAP, "n2"), 50.0),
                 first);
         Map<Series, Double> second =
-                measurements.take(10_000, Map.of("g1", List.of(said("n2", "master", 2_900))));
+                measurements.sample(10_000, Map.of("g1", List.of(report("n2", "master", 2_900))));
         assertEquals(200.0, second.get(new Series(Measure.BYTES_IN, "g1")));
     }
 }

@@ -85,7 +85,7 @@ waystation_consumer_lag_messages{consumer_group="billing"} 5.0
         monitoring.update(
                 new Monitoring.Sample(
                         timeMs,
-                        GroupReader.alone(facts),
+                        GroupReader.standalone(facts),
                         facts,
                         Map.of(new Series(Measure.BACKLOG, "billing"), 5.0),
                         0,

@@ -1,0 +1,228 @@
+package io.waystation.management.messaging;
+
+import io.waystation.client.Admin;
+import io.waystation.client.GroupTopics;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.messaging.TopicMove.Kind;
+import io.waystation.wire.body.QueueData;
+import io.waystation.wire.body.TopicConfig;
+import io.waystation.wire.message.Names;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Assigns topics to a set of broker groups, and removes them from other groups once no message
+ * would be lost.
+ */
+final class TopicAssignment {
+
+    private final Admin admin;
+    private final Set<String> desired;
+    private final boolean isEverywhere;
+
+    /**
+     * The topics of each broker group, by group name. Requests to a group without a master fail.
+     */
+    private final Map<String, GroupTopics> groups = new TreeMap<>();
+
+    /**
+     * Creates an assignment.
+     *
+     * @param desired the broker groups that are to host the topics; empty for all
+     * @throws ManagementException NOT_FOUND if one of the groups does not exist
+     */
+    TopicAssignment(Admin admin, Set<String> desired) {
+        this.admin = admin;
+        admin.cluster().brokers().keySet().forEach(name -> groups.put(name, admin.topicsOf(name)));
+        for (String name : desired) {
+            if (!groups.containsKey(name)) {
+                throw new ManagementException(Reason.NOT_FOUND, "There is no broker group " + name);
+            }
+        }
+        isEverywhere = desired.isEmpty();
+        this.desired = isEverywhere ? groups.keySet() : desired;
+    }
+
+    /** Plans the moves of all matching topics, without checking for unconsumed messages. */
+    List<TopicMove> plan(Predicate<String> filter) {
+        Map<String, Map<String, TopicConfig>> placement = new TreeMap<>();
+        groups.forEach(
+                (group, topics) ->
+                        topics.all()
+                                .forEach(
+                                        (name, settings) ->
+                                                placement
+                                                        .computeIfAbsent(name, n -> new TreeMap<>())
+                                                        .put(group, settings)));
+        return placement.entrySet().stream()
+                .filter(topic -> filter.test(topic.getKey()))
+                .flatMap(topic -> plan(topic.getKey(), topic.getValue()))
+                .toList();
+    }
+
+    /**
+     * Plans the moves of one topic. Each removal lists the messages that must be consumed first.
+     */
+    List<TopicMove> plan(String topic) {
+        return plan(topic, placement(topic))
+                .map(
+                        move ->
+                                move.kind() == Kind.REMOVE
+                                        ? move.withObstacle(describeUnconsumed(move))
+                                        : move)
+                .toList();
+    }
+
+    /**
+     * Plans the moves of a topic from its current placement.
+     *
+     * @param placement the topic's settings in each group that hosts it
+     */
+    private Stream<TopicMove> plan(String topic, Map<String, TopicConfig> placement) {
+        int permissions = model(placement).perm();
+        return Stream.concat(
+                desired.stream()
+                        .filter(
+                                group ->
+                                        !placement.containsKey(group)
+                                                || placement.get(group).perm() != permissions)
+                        .map(group -> new TopicMove(topic, group, Kind.ADD)),
+                placement.keySet().stream()
+                        .filter(group -> !desired.contains(group))
+                        .map(group -> new TopicMove(topic, group, Kind.REMOVE)));
+    }
+
+    /**
+     * Returns the settings with the most permissions, because a group from which the topic is being
+     * removed has writes disabled.
+     */
+    private static TopicConfig model(Map<String, TopicConfig> placement) {
+        return placement.values().stream()
+                .max(Comparator.comparingInt(TopicConfig::perm))
+                .orElseThrow();
+    }
+
+    private Map<String, TopicConfig> placement(String topic) {
+        Map<String, TopicConfig> placement = new TreeMap<>();
+        groups.forEach(
+                (group, topics) ->
+                        topics.find(topic).ifPresent(settings -> placement.put(group, settings)));
+        if (placement.isEmpty()) {
+            throw new ManagementException(Reason.NOT_FOUND, "There is no topic " + topic);
+        }
+        return placement;
+    }
+
+    /**
+     * Applies the assignment to one topic. If specific groups were named, the topic is written to
+     * all of them explicitly, so an auto-created topic is no longer added to other groups
+     * automatically.
+     *
+     * @return the moves; one that is not complete has an {@code obstacle}
+     */
+    List<TopicMove> apply(String topic) {
+        Map<String, TopicConfig> placement = placement(topic);
+        List<TopicMove> planned = plan(topic, placement).toList();
+        TopicConfig model = model(placement);
+        planned.stream()
+                .map(TopicMove::group)
+                .filter(group -> !placement.containsKey(group))
+                .forEach(group -> copyConsumerGroups(topic, placement.keySet(), group));
+        Stream<String> put =
+                isEverywhere ? planned.stream().map(TopicMove::group) : desired.stream();
+        put.forEach(
+                group -> {
+                    TopicConfig settings = placement.getOrDefault(group, model);
+                    topicsOf(group).put(permitted(settings, model.perm()));
+                });
+        return planned.stream()
+                .map(
+                        move ->
+                                move.kind() == Kind.ADD
+                                        ? move
+                                        : remove(move, placement.getOrDefault(move.group(), model)))
+                .toList();
+    }
+
+    /**
+     * Copies the topic's consumer groups to a broker group. This precedes the topic, because an
+     * unknown consumer group would be auto-created there with default settings.
+     */
+    private void copyConsumerGroups(String topic, Set<String> from, String to) {
+        GroupTopics target = topicsOf(to);
+        for (String consumer : admin.consumerGroups(topic)) {
+            if (target.consumerGroup(consumer).isEmpty()) {
+                from.stream()
+                        .flatMap(group -> topicsOf(group).consumerGroup(consumer).stream())
+                        .findFirst()
+                        .ifPresent(target::put);
+            }
+        }
+    }
+
+    private TopicMove remove(TopicMove move, TopicConfig settings) {
+        GroupTopics topics = topicsOf(move.group());
+        topics.put(permitted(settings, settings.perm() & ~QueueData.PERM_WRITE));
+        String left = describeUnconsumed(move);
+        if (left.isEmpty()) {
+            topics.delete(move.topic());
+        }
+        return move.withObstacle(left);
+    }
+
+    private static TopicConfig permitted(TopicConfig settings, int permissions) {
+        TopicConfig copy =
+                new TopicConfig(
+                        settings.topicName(),
+                        settings.readQueueNums(),
+                        settings.writeQueueNums(),
+                        permissions,
+                        settings.order());
+        for (Map.Entry<String, String> attribute : settings.attributes().entrySet()) {
+            copy = copy.with(attribute.getKey(), attribute.getValue());
+        }
+        return copy;
+    }
+
+    /**
+     * Describes the messages that deleting the topic now would lose, or returns empty if there are
+     * none.
+     */
+    private String describeUnconsumed(TopicMove move) {
+        GroupTopics topics = topicsOf(move.group());
+        String topic = move.topic();
+        // Check scheduled and half messages first, because they move into the topic, whose messages
+        // can in turn move to retry topics.
+        long pending = topics.waiting(topic);
+        if (pending != 0) {
+            return (pending < 0 ? "perhaps some" : pending) + " scheduled or half messages";
+        }
+        Set<String> consumers = admin.consumerGroups(topic);
+        long unread = consumers.isEmpty() ? topics.messages(topic) : 0;
+        List<String> left = new ArrayList<>();
+        if (unread > 0) {
+            left.add(unread + " messages that no consumer group has asked for");
+        }
+        for (String consumer : consumers) {
+            long own = topics.backlog(consumer, topic);
+            long retries = topics.backlog(consumer, Names.retryTopic(consumer) + "_" + topic);
+            if (own + retries > 0) {
+                left.add(own + retries + " messages for " + consumer);
+            }
+        }
+        return String.join(", ", left);
+    }
+
+    private GroupTopics topicsOf(String group) {
+        return Objects.requireNonNull(groups.get(group));
+    }
+}
